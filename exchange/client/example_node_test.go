@@ -9,7 +9,7 @@ import (
 	"sync"
 	"testing"
 
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -33,7 +33,7 @@ func housingNode() (url string, roots *x509.CertPool, token string) {
 	examples.once.Do(examples.start)
 	roots = x509.NewCertPool()
 	roots.AppendCertsFromPEM(examples.cluster.WebCA)
-	site := examples.cluster.Site(demo.Zhujian)
+	site := examples.cluster.Site(demodata.Zhujian)
 	return site.URL, roots, site.Token
 }
 
@@ -46,7 +46,7 @@ func (h *exampleHost) start() {
 	c := nodetest.NewTLS13(h)
 	c.Start(h, c.All()...)
 	c.Ready(h)
-	c.PublishMatters(h, demo.Zhujian)
+	c.PublishMatters(h, demodata.Zhujian)
 	c.Sync(h, c.All()...)
 	h.cluster = c
 }

@@ -54,7 +54,8 @@ func (r *Record) checkCourtOrder() error {
 		return bad("a court order has no statute, sheet, evidence or witnesses, which its officers would not sign")
 	case r.Use.Periodic():
 		return bad("a court order permits no watch")
-	case strings.TrimSpace(number) == "" || utf8.RuneCountInString(number) > maxOrderNumber || !Printable(number):
+	case strings.TrimSpace(number) == "" || utf8.RuneCountInString(number) > maxOrderNumber ||
+		!policy.Printable(number):
 		return bad(fmt.Sprintf("the order's number is not one line of 1 to %d characters", maxOrderNumber))
 	case r.Order.Document == gm.Digest{}:
 		return bad("the order has no document")

@@ -61,9 +61,6 @@ func (g Grant) Check(at time.Time) error {
 // lastSecond is the end of the year 9999: later times have no text form (RFC 3339).
 const lastSecond = 253402300799
 
-// Printable is policy.Printable, for those who deal with records and not with rules.
-func Printable(text string) bool { return policy.Printable(text) }
-
 func (g *Grant) form() error {
 	bad := func(what string) error { return fmt.Errorf("%w: %s", ErrGrant, what) }
 	switch {
@@ -77,7 +74,7 @@ func (g *Grant) form() error {
 		return bad("it opens no item, or too many")
 	case g.Scenario == "" || g.Basis == "":
 		return bad("scenario and basis must be stated")
-	case !Printable(g.Scenario) || !Printable(g.Basis):
+	case !policy.Printable(g.Scenario) || !policy.Printable(g.Basis):
 		return bad("scenario and basis are each one line of text")
 	case g.NotBefore <= 0 || g.NotAfter <= g.NotBefore || g.NotAfter > lastSecond:
 		return bad("it expires before it starts, or has no start time")

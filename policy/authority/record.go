@@ -278,7 +278,7 @@ func (r *Record) assurance() error {
 			return bad("a statutory duty cites act, article and duty")
 		}
 		for _, s := range r.Statute {
-			if s.Act == "" || s.Article == "" || s.Duty == "" || !Printable(s.Act+s.Article+s.Duty) {
+			if s.Act == "" || s.Article == "" || s.Duty == "" || !policy.Printable(s.Act+s.Article+s.Duty) {
 				return bad("a statutory duty cites act, article and duty")
 			}
 		}

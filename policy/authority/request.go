@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/policy"
 )
 
 // StepKind is what a step of a share request does.
@@ -134,7 +135,7 @@ func (s *Step) form() error {
 		return bad("only a decision of the authority opens a request again")
 	case len(s.Text)+len(s.Article)+len(s.Document) > maxText:
 		return bad("the texts are too long")
-	case !Printable(s.Text + s.Article + s.Document):
+	case !policy.Printable(s.Text + s.Article + s.Document):
 		return bad("a text is one line")
 	}
 	if s.Wanted == nil {

@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"xinqiao/exchange"
-	"xinqiao/policy/authority"
+	"xinqiao/policy"
 )
 
 // Limits of an item, and of what is said about it. Any member can publish one, and every
@@ -61,7 +61,7 @@ func (c *item) unless(ok bool, pointer, wrong, remedy string) {
 // anything out, whatever was declared.
 func (c *item) text(pointer, text string) {
 	c.unless(text != "", pointer, "it is missing", "state it: the regulation on government data sharing asks for it in Art. 13")
-	c.unless(len(text) <= maxText && authority.Printable(text), pointer,
+	c.unless(len(text) <= maxText && policy.Printable(text), pointer,
 		"it is too long, or has a line break or an invisible character",
 		fmt.Sprintf("write one line of at most %d bytes", maxText))
 	c.unless(!strings.Contains(text, "密★"), pointer, "it bears a secrecy mark", "keep it out of the exchange: state secrets and work secrets are not shared here (Art. 2)")

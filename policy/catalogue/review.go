@@ -10,7 +10,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/policy/authority"
+	"xinqiao/policy"
 	"xinqiao/policy/calendar"
 	"xinqiao/policy/profile"
 )
@@ -84,7 +84,7 @@ func (r *Review) form() error {
 	for i, o := range r.Objections {
 		again := slices.ContainsFunc(r.Objections[:i], func(p Objection) bool { return p.Item == o.Item })
 		text := o.Reason + o.Article
-		if !o.Item.Valid() || o.Version == 0 || again || o.Reason == "" || o.Article == "" || len(text) > maxText || !authority.Printable(text) {
+		if !o.Item.Valid() || o.Version == 0 || again || o.Reason == "" || o.Article == "" || len(text) > maxText || !policy.Printable(text) {
 			return fmt.Errorf("%w: objection to %q: want an item once, its version, and reason and article in one line of at most %d bytes", ErrReview, o.Item, maxText)
 		}
 	}

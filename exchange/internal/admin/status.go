@@ -51,7 +51,7 @@ type ClusterStatus struct {
 	// ConfigWriteError says why such a host could not store the other's configuration.
 	ConfigWriteError string `json:"configWriteError,omitempty"`
 	// Syslog is set on an active host that forwards its audit events.
-	Syslog *SyslogStatus `json:"syslog,omitempty"`
+	Syslog *audit.SyslogStatus `json:"syslog,omitempty"`
 	// TimestampError says why an active host's last attempt to obtain a time-stamp failed.
 	TimestampError string `json:"timestampError,omitempty"`
 	// TimestampHost is the authority from which its last attempt has obtained a time-stamp, at TimestampTime.
@@ -113,6 +113,3 @@ type Expiry struct {
 	Due     bool      `json:"due"`   // it has expired, or will within 30 days
 	Renew   string    `json:"renew"` // the commands that renew it
 }
-
-// SyslogStatus is the state of the forwarding of audit events.
-type SyslogStatus = audit.SyslogStatus

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/broker"
 	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/peer/feature"
 	"xinqiao/exchange/internal/server"
 	"xinqiao/ledger"
@@ -104,10 +104,10 @@ func ReadDraft(dir string) (r ReplayRequest, err error) {
 
 // Replayed is what a draft makes of past decisions to which the department is a party.
 type Replayed struct {
-	Decisions uint64                `json:"decisions"` // judged again
-	Flips     []Flip                `json:"flips"`     // those that come out otherwise, newest first
-	Unjudged  map[broker.Gap]uint64 `json:"unjudged"`  // could not be judged, by why
-	Next      string                `json:"next,omitempty"`
+	Decisions uint64               `json:"decisions"` // judged again
+	Flips     []Flip               `json:"flips"`     // those that come out otherwise, newest first
+	Unjudged  map[party.Gap]uint64 `json:"unjudged"`  // could not be judged, by why
+	Next      string               `json:"next,omitempty"`
 }
 
 // Flip is a decision that a draft would change. Without a code it is allowed.

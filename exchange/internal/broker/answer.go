@@ -70,7 +70,7 @@ type incoming struct {
 	digest gm.Digest // of msg
 
 	// authenticate sets these. If rejection is not nil, nothing in req can be trusted.
-	req       request
+	req       grounds.Request
 	rejection *exchange.Reason
 
 	withinShare bool      // the requester says that the calling system has not used up its share of denials

@@ -36,7 +36,7 @@ func (x *incoming) authenticate(ctx context.Context) error {
 }
 
 // verifyRequest checks that the request is signed by the sender, addressed to this department, fresh and well-formed.
-func (x *incoming) verifyRequest(ctx context.Context) (req request, rejection *exchange.Reason) {
+func (x *incoming) verifyRequest(ctx context.Context) (req grounds.Request, rejection *exchange.Reason) {
 	malformed := func(code exchange.Code) *exchange.Reason {
 		return &exchange.Reason{Code: exchange.DenyBadMessage, Detail: string(code)}
 	}
@@ -54,9 +54,9 @@ func (x *incoming) verifyRequest(ctx context.Context) (req request, rejection *e
 	cert, err := x.party.VerifyMessage(sender, x.from, grounds.DomainRequest, x.msg, &req, now)
 	switch {
 	case errors.Is(err, party.ErrCertificate):
-		return request{}, &exchange.Reason{Code: exchange.DenyMember}
+		return grounds.Request{}, &exchange.Reason{Code: exchange.DenyMember}
 	case err != nil:
-		return request{}, malformed(exchange.CodeSignature)
+		return grounds.Request{}, malformed(exchange.CodeSignature)
 	case req.Suite != gm.Suite:
 		return req, malformed(exchange.CodeSuite)
 	case req.Requester != x.from || req.RequesterCert != cert:
@@ -83,7 +83,7 @@ func (x *incoming) verifyRequest(ctx context.Context) (req request, rejection *e
 
 // isFresh reports whether a request is within its lifetime. The requester chooses both times, so they are compared
 // before they are subtracted, which could overflow.
-func isFresh(req request, now time.Time) bool {
+func isFresh(req grounds.Request, now time.Time) bool {
 	at, skew := now.UnixMilli(), grounds.ClockSkew.Milliseconds()
 	return req.Issued <= at+skew && req.Issued > 0 && req.Expires > req.Issued && at <= req.Expires &&
 		req.Expires-req.Issued <= party.RequestLife.Milliseconds()

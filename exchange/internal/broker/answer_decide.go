@@ -84,7 +84,7 @@ func (x *incoming) unlessMoved(ctx context.Context, in inputs, permit policy.Dec
 }
 
 // readInputs reads the facts from one consistent view of the ledger, and adds this holder's quota counters.
-func (b *Broker) readInputs(ctx context.Context, q request) (r inputs, err error) {
+func (b *Broker) readInputs(ctx context.Context, q grounds.Request) (r inputs, err error) {
 	var rules, restrictions *ledger.Fact
 	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		rules = v.Fact(ledger.FactRules, string(q.Holder))

@@ -23,7 +23,7 @@ func (x *incoming) prepare(d decision, r result) (p prepared, err error) {
 		}
 	}
 	id := ledger.NewID()
-	var tableIndex []Change // whose rows a table has
+	var tableIndex []records.Change // whose rows a table has
 	if table := r.content.table; table != nil {
 		if tableIndex, err = x.deliveries.Prepare(table, x.from, x.req.Item, id); err != nil {
 			return p, fmt.Errorf("check the table: %w", err)
@@ -52,7 +52,7 @@ func (x *incoming) buildResponse(entry ledger.ID, d decision, r result) (p prepa
 		return p, err
 	}
 	c := r.content
-	resp := response{Suite: gm.Suite, Request: x.digest, Entry: entry, Holder: x.cfg.Self, Requester: x.from,
+	resp := grounds.Response{Suite: gm.Suite, Request: x.digest, Entry: entry, Holder: x.cfg.Self, Requester: x.from,
 		Outcome: r.outcome, Reasons: r.reasons, Retain: r.retain, AsOf: d.at.UnixMilli(), DataTime: r.dataTime,
 		Presentation: c.record, List: c.list, Admitted: c.admitted}
 	if c.table != nil {
@@ -122,7 +122,7 @@ func (x *incoming) subjectTag(outcome exchange.Outcome) (ledger.Tag, error) {
 
 // save commits the outbox record with all its effects in one transaction. The entry may still turn out stale, so
 // readers of these records check its status. save returns errStale if another request has used the remaining quota.
-func (x *incoming) save(p prepared, d decision, r result, tableIndex []Change) error {
+func (x *incoming) save(p prepared, d decision, r result, tableIndex []records.Change) error {
 	x.cfg.Crash("holder-before-outbox")
 	changes, unlock, err := x.charge(r.usesQuota, d, p.entry.ID)
 	defer unlock()

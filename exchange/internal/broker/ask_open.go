@@ -50,7 +50,7 @@ func (x *outgoing) open(ctx context.Context, r *recordedReply) (none answerRecor
 }
 
 // decrypt returns the response, if the holder has signed it. A denial is signed but not encrypted.
-func (r *recordedReply) decrypt(p *party.Party, holder grounds.Party) (resp response, err error) {
+func (r *recordedReply) decrypt(p *party.Party, holder grounds.Party) (resp grounds.Response, err error) {
 	msg := r.reply.Denial
 	if r.reply.Sealed != nil {
 		if msg, err = p.UnsealResponse(sealContext(r.digest, r.entry.ID), r.reply.Sealed); err != nil {
@@ -65,7 +65,7 @@ func (r *recordedReply) decrypt(p *party.Party, holder grounds.Party) (resp resp
 }
 
 // checkResponse checks that the signed response agrees with the request, the entry and its detail.
-func (r *recordedReply) checkResponse(resp response) error {
+func (r *recordedReply) checkResponse(resp grounds.Response) error {
 	mismatch := func(msg string) error { return invalidReply(exchange.CodeBinding, msg, nil) }
 	denied := resp.Outcome == exchange.Refused
 	switch {
@@ -82,7 +82,7 @@ func (r *recordedReply) checkResponse(resp response) error {
 }
 
 // takeContent verifies the response's table, list or record, and puts it into the answer.
-func (a *answerRecord) takeContent(b *Broker, holder grounds.Party, req request, resp response) error {
+func (a *answerRecord) takeContent(b *Broker, holder grounds.Party, req grounds.Request, resp grounds.Response) error {
 	want := material.Want{Item: req.Item, Subject: req.Subject, Views: req.Views, Issuer: req.Holder,
 		At: party.FromMillis(resp.AsOf)}
 	switch {

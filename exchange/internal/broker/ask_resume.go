@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/policy/catalogue"
@@ -110,7 +111,7 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 
 // checkDelivered returns denial, unless the response is a material that an open case may still read, or its item has
 // moved to another holder.
-func checkDelivered(ctx context.Context, b *Broker, entry ledger.Entry, q request, stored storedAnswer,
+func checkDelivered(ctx context.Context, b *Broker, entry ledger.Entry, q grounds.Request, stored storedAnswer,
 	out *exchange.Answer, denial error) error {
 	moved, err := b.party.Successions(ctx)
 	inCase := false
@@ -128,7 +129,7 @@ func checkDelivered(ctx context.Context, b *Broker, entry ledger.Entry, q reques
 
 // checkStillPermitted refuses a stored response once the facts or the catalogue no longer permit it, or its retention
 // period has ended. It updates the ledger position of the licences in out.
-func (b *Broker) checkStillPermitted(ctx context.Context, entry ledger.Entry, q request, stored storedAnswer,
+func (b *Broker) checkStillPermitted(ctx context.Context, entry ledger.Entry, q grounds.Request, stored storedAnswer,
 	out *exchange.Answer) error {
 	a := stored.Answer
 	slot, ok, err := b.revalidator.current(ctx, *entry.Access, q, responseTerms{Retain: a.Retain})
@@ -167,14 +168,14 @@ func checkContent(ctx context.Context, b *Broker, entry ledger.Entry, a answerRe
 
 // sentRequest returns the request of an access from its detail, which outlives the idempotency key. Without the
 // detail, as after an erasure a moment ago, it is the zero request, to which nothing is offered.
-func sentRequest(p *party.Party, entry ledger.Entry) (request, error) {
+func sentRequest(p *party.Party, entry ledger.Entry) (grounds.Request, error) {
 	body, _, err := p.BodyOf(entry)
 	q, _ := party.ReadUnverified(body.Request)
 	return q, err
 }
 
 // checkStillOffered fails if the holder's catalogue no longer offers the views. A basis does not cover the catalogue.
-func (b *Broker) checkStillOffered(ctx context.Context, q request) error {
+func (b *Broker) checkStillOffered(ctx context.Context, q grounds.Request) error {
 	offered := false
 	if err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
 		item, known := b.party.Reader.Holdings(v, q.Holder).Item(q.Item)

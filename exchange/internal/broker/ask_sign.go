@@ -47,11 +47,11 @@ func (b *Broker) newRequest(ctx context.Context, q exchange.Question, fingerprin
 		return storedRequest{}, err
 	}
 	now := b.cfg.Clock()
-	r := request{
+	r := grounds.Request{
 		Suite: gm.Suite, Origin: b.cfg.Ledger.Origin(), Seen: b.cfg.Ledger.Size(), ID: id, Nonce: party.Nonce(),
 		Requester: b.cfg.Self, RequesterCert: cert, Holder: q.Holder, HolderCert: b.cfg.Engine.Sum(holder.Certs.Sign),
 		Item: q.Item, Subject: q.Subject, SubjectName: q.SubjectName, Views: q.Views, Expect: q.Expect,
-		Params: q.Params, Purpose: q.Purpose, Matter: q.Matter, Case: caseProof{Case: q.Case},
+		Params: q.Params, Purpose: q.Purpose, Matter: q.Matter, Case: grounds.CaseProof{Case: q.Case},
 		Epoch: ledger.Epoch(now), Issued: now.UnixMilli(), Expires: now.Add(party.RequestLife).UnixMilli(),
 	}
 	if d := q.Deferral; d == nil {
@@ -76,11 +76,11 @@ func (b *Broker) newRequest(ctx context.Context, q exchange.Question, fingerprin
 // attachProofs adds the officers' roster entries, the legal basis and the case. The ledger has only their hashes,
 // against which the holder checks them. A request that lacks a proof is still sent, so that the attempt is denied and
 // recorded.
-func (b *Broker) attachProofs(ctx context.Context, r *request, q exchange.Question) error {
+func (b *Broker) attachProofs(ctx context.Context, r *grounds.Request, q exchange.Question) error {
 	const asOperator, asSupervisor = false, true
 	r.Operator = b.party.OperatorProof(q.Operator, asOperator)
 	if q.Unit != "" && r.Operator.Unit != q.Unit { // a unit's system gets no proof for another unit's operator
-		r.Operator = operatorProof{Operator: q.Operator, Unit: q.Unit}
+		r.Operator = grounds.OperatorProof{Operator: q.Operator, Unit: q.Unit}
 	}
 	if q.Supervisor != "" {
 		r.Supervisor = new(b.party.OperatorProof(q.Supervisor, asSupervisor))

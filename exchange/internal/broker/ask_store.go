@@ -4,7 +4,9 @@ import (
 	"context"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
 
@@ -46,7 +48,8 @@ func (x *outgoing) deliver(r *recordedReply, answer answerRecord) (none exchange
 
 // obligations returns the records of what the requester must do after receiving data: notify the subject, dispose of
 // the data in time, watch its licences for revocation, and acknowledge the response on the ledger.
-func (b *Broker) obligations(ctx context.Context, req request, entry ledger.Entry, a answerRecord) ([]Change, error) {
+func (b *Broker) obligations(ctx context.Context, req grounds.Request, entry ledger.Entry,
+	a answerRecord) ([]records.Change, error) {
 	if a.Outcome == exchange.Refused {
 		return nil, nil
 	}
@@ -61,6 +64,6 @@ func (b *Broker) obligations(ctx context.Context, req request, entry ledger.Entr
 }
 
 // keepDetail returns the change that stores the entry's encrypted detail.
-func (r *recordedReply) keepDetail(p *party.Party) Change {
+func (r *recordedReply) keepDetail(p *party.Party) records.Change {
 	return p.Bodies.Set(party.BodyKey(r.entry.Author, r.entry.ID), r.reply.Body)
 }

@@ -16,7 +16,7 @@ import (
 // recordedReply is a holder's reply with its request, and with its entry from this node's own replica.
 type recordedReply struct {
 	reply  reply
-	req    request
+	req    grounds.Request
 	digest gm.Digest // of the signed request
 
 	index  uint64      // the entry's position
@@ -80,7 +80,7 @@ func (r *recordedReply) checkEntry(p *party.Party) error {
 
 // hasBasisOf reports whether an access has the request's legal basis and case. Otherwise the ledger has counted the
 // read against another consent.
-func hasBasisOf(a *ledger.Access, req request) bool {
+func hasBasisOf(a *ledger.Access, req grounds.Request) bool {
 	return req.Authority != nil && a.Basis.At(ledger.SlotAuthority).Key == req.Authority.Key &&
 		a.Basis.At(ledger.SlotCase).Key == req.Case.Key
 }

@@ -7,6 +7,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
 
@@ -69,7 +70,7 @@ func (b *Broker) AcknowledgeLoop(ctx context.Context) {
 func (b *Broker) acknowledge(ctx context.Context) error {
 	return b.queues.acks.RunBatches(ctx, func(ctx context.Context, batch []ackJob) error {
 		ack := ledger.Ack{Holder: batch[0].Value}
-		var done []Change
+		var done []records.Change
 		for _, job := range batch {
 			ack.Entries, done = append(ack.Entries, ledger.ID(job.Key)), append(done, b.queues.acks.Done(job.Key))
 		}
@@ -78,7 +79,7 @@ func (b *Broker) acknowledge(ctx context.Context) error {
 }
 
 // appendAck records an acknowledgement or a disposal certificate on the ledger, and then commits done.
-func (b *Broker) appendAck(ctx context.Context, op string, ack ledger.Ack, at time.Time, done ...Change) error {
+func (b *Broker) appendAck(ctx context.Context, op string, ack ledger.Ack, at time.Time, done ...records.Change) error {
 	id := ledger.NewID()
 	e := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAck, ID: id, Author: b.cfg.Self, Origin: at.UnixMilli(), Ack: &ack}
 	if err := b.party.Append(ctx, op, e); err != nil {

@@ -47,8 +47,8 @@ func TestAsked(t *testing.T) {
 			if err := grounds.Asked(w.engine, origin, a, d, w.signedBy(asker)); err != nil {
 				t.Errorf("%v: %v", a.Outcome, err)
 			}
-			sent := must[request](t)(party.ReadUnverified(d.Request))
-			resent := func(by exchange.Dept, change func(*request)) func(*ledger.Access, *ledger.Body) {
+			sent := must[grounds.Request](t)(party.ReadUnverified(d.Request))
+			resent := func(by exchange.Dept, change func(*grounds.Request)) func(*ledger.Access, *ledger.Body) {
 				return func(a *ledger.Access, d *ledger.Body) {
 					r := sent
 					change(&r)
@@ -63,10 +63,10 @@ func TestAsked(t *testing.T) {
 				"of another class":     func(a *ledger.Access, _ *ledger.Body) { a.Class = "tax" },
 				"of another request":   func(a *ledger.Access, _ *ledger.Body) { a.Request[0] ^= 1 },
 				"without any":          func(_ *ledger.Access, d *ledger.Body) { d.Request = nil },
-				"signed by the holder": resent(holder, func(*request) {}),
-				"sent to another":      resent(asker, func(r *request) { r.Holder = other }),
-				"of another ledger":    resent(asker, func(r *request) { r.Origin = "another.example/ledger" }),
-				"by another":           resent(asker, func(r *request) { r.Requester = other }),
+				"signed by the holder": resent(holder, func(*grounds.Request) {}),
+				"sent to another":      resent(asker, func(r *grounds.Request) { r.Holder = other }),
+				"of another ledger":    resent(asker, func(r *grounds.Request) { r.Origin = "another.example/ledger" }),
+				"by another":           resent(asker, func(r *grounds.Request) { r.Requester = other }),
 				"as one that nobody could read": func(a *ledger.Access, _ *ledger.Body) {
 					a.Outcome, a.Class, a.RequesterTag = exchange.Refused, grounds.Unread, ledger.Tag{}
 				},

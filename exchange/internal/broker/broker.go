@@ -51,27 +51,27 @@ type Config struct {
 	Population exchange.Population
 	Engine     gm.Engine
 	Ledger     *ledger.Ledger
-	Keys       Keys
+	Keys       party.Keys
 	// Signers returns the key of this department's signing certificate with the
 	// fingerprint, if the node has it; Openers all its encryption keys, newest first.
 	Signers     func(cert gm.Digest) (ledger.SigningKey, bool)
-	Openers     func() []Opener
+	Openers     func() []party.Opener
 	Authority   envelope.Recipient // the authority's encryption key: it can open every body
-	SigningCert Identify
-	SealingCert Identify
+	SigningCert party.Identify
+	SealingCert party.Identify
 	// AuthorityKey, if set, is used instead of Authority, so that the authority can renew its key.
 	AuthorityKey func() (envelope.Recipient, error)
 	// PersonRevoked fails unless a personal certificate chain is known not to have been revoked when it was relied on.
 	PersonRevoked func(chain []byte, relied time.Time) error
 	Source        Source
-	Vault         Vault
-	Stage         Stage
+	Vault         licence.Vault
+	Stage         licence.Stage
 	Peer          Peer
-	Store         Store
+	Store         records.Store
 	Roster        func() []authority.Ticket // this department's current operators
 	CallBacks     uint8                     // the percentage of used consents that get a follow-up check
 	Contact       string                    // where subjects reach this department; may be empty
-	Notices       []ConsentNotice           // the department's own consent texts
+	Notices       []notice.ConsentNotice    // the department's own consent texts
 	Clock         func() time.Time
 	Log           *slog.Logger
 	Observe       func(permitted bool, decide, record time.Duration)    // metrics of the holder's side

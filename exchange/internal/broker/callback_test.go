@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/ledger/verify"
 	"xinqiao/policy"
 )
@@ -49,11 +50,12 @@ func TestCalledBack(t *testing.T) {
 					!strings.Contains(list[0].Text, "已据此作出答复") || !strings.Contains(list[0].TextEN, "has answered on it") {
 					t.Fatalf("%v; to be asked: %+v", a.Outcome, list)
 				}
-				if s := must[NoticeStats](t)(h.NoticeStats(t.Context())); s.Unheard != (Unheard{All: 1}) {
+				if s := must[NoticeStats](t)(h.NoticeStats(t.Context())); s.Unheard != (consent.Unheard{All: 1}) {
 					t.Errorf("counted: %+v", s)
 				}
 				w.pass(askWithin)
-				if s := must[NoticeStats](t)(h.NoticeStats(t.Context())); s.Unheard != (Unheard{All: 1, Late: 1}) {
+				if s := must[NoticeStats](t)(h.NoticeStats(t.Context())); s.Unheard != (consent.Unheard{All: 1,
+					Late: 1}) {
 					t.Errorf("counted a week later: %+v", s)
 				}
 				info := must[exchange.AuthorityInfo](t)(h.Confirm(t.Context(), "post", id, exchange.Reply{Channel: "phone"}))

@@ -17,6 +17,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/material"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -211,7 +212,7 @@ type identified struct {
 	err  error
 }
 
-func (c *cast) identify(usage cert.Usage) Identify {
+func (c *cast) identify(usage cert.Usage) party.Identify {
 	return func(der []byte, at time.Time) (string, gm.PublicKey, error) {
 		name := fmt.Sprint(usage, at.UnixMilli(), "\x00", string(der))
 		cached, _ := c.known.Load(name)

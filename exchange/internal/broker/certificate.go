@@ -19,7 +19,7 @@ import (
 
 // certifiable reports whether a holder may sign a certificate for a request. Only values can be printed: a comparison
 // would read as an empty field, and a total or a table as "no record".
-func certifiable(q request, item exchange.CatalogueItem, t exchange.CertificateTerms, now time.Time) bool {
+func certifiable(q grounds.Request, item exchange.CatalogueItem, t exchange.CertificateTerms, now time.Time) bool {
 	_, fault := ownrequest.CheckTerms(t, now)
 	showsNoValue := func(v exchange.View) bool { return v.Mode != exchange.Value && v.Mode != exchange.Mask }
 	return fault == "" && !q.Watch && item.Table == nil && !item.IsMatch() &&
@@ -27,7 +27,7 @@ func certifiable(q request, item exchange.CatalogueItem, t exchange.CertificateT
 }
 
 // certifyRecord signs the certificate that a person has asked for, if any. It says what the response discloses.
-func (x *incoming) certifyRecord(d decision, resp response) ([]byte, error) {
+func (x *incoming) certifyRecord(d decision, resp grounds.Response) ([]byte, error) {
 	if own := d.inputs.Record.Request; own == nil || own.Certificate == nil || resp.Outcome == exchange.Refused {
 		return nil, nil
 	}
@@ -53,7 +53,7 @@ func (x *incoming) certifyRecord(d decision, resp response) ([]byte, error) {
 }
 
 // takeCertificate checks that the holder has certified exactly the verified answer, on the terms of the request.
-func (x *outgoing) takeCertificate(ctx context.Context, holder grounds.Party, q request, resp response,
+func (x *outgoing) takeCertificate(ctx context.Context, holder grounds.Party, q grounds.Request, resp grounds.Response,
 	answer answerRecord) error {
 	if q.Operator.Operator != exchange.PortalOperator || resp.Outcome == exchange.Refused {
 		return nil
@@ -81,7 +81,8 @@ func (x *outgoing) takeCertificate(ctx context.Context, holder grounds.Party, q 
 }
 
 // certifiedRecord returns the statement for a request with a certificate's terms. Both parties compute it.
-func certifiedRecord(origin string, holder grounds.Party, item exchange.CatalogueItem, q request, resp response,
+func certifiedRecord(origin string, holder grounds.Party, item exchange.CatalogueItem, q grounds.Request,
+	resp grounds.Response,
 	answer answerRecord) (verify.CertifiedRecord, error) {
 	member, err := ledger.DecodeMember(holder.Member.Content)
 	if err != nil {
@@ -121,7 +122,7 @@ func certifiedRecord(origin string, holder grounds.Party, item exchange.Catalogu
 }
 
 // certificateEnd shortens a certificate to the validity of each material in the response.
-func certificateEnd(wanted int64, resp response) (int64, error) {
+func certificateEnd(wanted int64, resp grounds.Response) (int64, error) {
 	end := min(wanted, party.FromMillis(resp.AsOf).Add(exchange.MaxCertificateLife).Unix())
 	materials := []*material.Presentation{resp.Presentation}
 	if resp.List != nil {

@@ -5,48 +5,13 @@ import (
 	"io"
 	"time"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
-	"xinqiao/exchange/internal/core/records"
-	"xinqiao/exchange/internal/privacy/consent"
-	"xinqiao/exchange/internal/privacy/notice"
-	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/profile"
 	"xinqiao/policy/rule"
-)
-
-// Store keeps records by kind and key.
-type Store = records.Store
-
-// Change is one key's new value, or its deletion.
-type Change = records.Change
-
-// Keys uses this department's local secrets.
-type Keys = party.Keys
-
-// Identify returns the owner and key of a valid certificate.
-type Identify = party.Identify
-
-// Opener is one of this department's encryption keys.
-type Opener = party.Opener
-
-// Gap says why a past decision cannot be re-evaluated.
-type Gap = party.Gap
-
-// The gaps.
-const (
-	GapUnread   = party.GapUnread
-	GapErased   = party.GapErased
-	GapAbsent   = party.GapAbsent
-	GapAltered  = party.GapAltered
-	GapWithheld = party.GapWithheld
-	GapFacts    = party.GapFacts
-	GapCounted  = party.GapCounted
 )
 
 // SealedBody calls [party.Party.SealedBody].
@@ -141,12 +106,6 @@ func (b *Broker) Viewed(entry ledger.ID, v exchange.Viewing) (exchange.Viewing, 
 	return b.views.Describe(entry, v)
 }
 
-// Vault keeps the materials that this department issues.
-type Vault = licence.Vault
-
-// Stage keeps the chunks of an upload until it is complete.
-type Stage = licence.Stage
-
 // LapseStats calls [licence.Registry.ExpiryStats].
 func (b *Broker) LapseStats() (soon, ended int64, err error) {
 	return b.licences.ExpiryStats()
@@ -197,17 +156,6 @@ func (b *Broker) Receive(ctx context.Context, system, id string, n int, piece []
 	return b.licences.Receive(ctx, system, id, n, piece)
 }
 
-// NoStandings calls [licence.EmptyStatusList].
-func NoStandings() ([]byte, error) { return licence.EmptyStatusList() }
-
-// ConsentNotice is one version of the text that people read before they consent.
-type ConsentNotice = notice.ConsentNotice
-
-// ReadConsentNotice calls [notice.ReadConsentNotice].
-func ReadConsentNotice(e gm.Engine, raw []byte) (ConsentNotice, error) {
-	return notice.ReadConsentNotice(e, raw)
-}
-
 // DueNotices calls [notice.Tracker.Due].
 func (b *Broker) DueNotices(ctx context.Context, p exchange.Page) ([]exchange.OwedNotice, string, error) {
 	return b.notices.Due(ctx, p)
@@ -233,9 +181,6 @@ func (b *Broker) DeferNotice(ctx context.Context, system, id string, d exchange.
 func (b *Broker) OwedBy(exchangeID string, u exchange.Unit) error {
 	return b.notices.CheckUnit(exchangeID, u)
 }
-
-// Unheard counts the consents that await confirmation by their subject.
-type Unheard = consent.Unheard
 
 // Register calls [consent.Manager.Register].
 func (b *Broker) Register(ctx context.Context, system, key string,

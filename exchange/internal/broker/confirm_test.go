@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -56,7 +57,7 @@ func TestConfirmation(t *testing.T) {
 		if got := w.refused(id); !slices.Equal(got, unconfirmed()) || w.sites[holder].source.opened() != 0 {
 			t.Fatalf("not confirmed: %v, and the source was opened %d times", got, w.sites[holder].source.opened())
 		}
-		if s := must[NoticeStats](t)(h.NoticeStats(t.Context())); s != (NoticeStats{Unheard: Unheard{All: 1}}) {
+		if s := must[NoticeStats](t)(h.NoticeStats(t.Context())); s != (NoticeStats{Unheard: consent.Unheard{All: 1}}) {
 			t.Errorf("counted: %+v", s)
 		}
 		list := w.inquiries(holder)

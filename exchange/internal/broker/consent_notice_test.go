@@ -9,6 +9,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/policy"
 	"xinqiao/policy/profile"
 )
@@ -22,7 +23,7 @@ func TestConsentNotice(t *testing.T) {
 	t.Parallel()
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		b, f := w.sites[asker].broker, w.form(2)
-		own := must[ConsentNotice](t)(ReadConsentNotice(w.engine, []byte(appNotice)))
+		own := must[notice.ConsentNotice](t)(notice.ReadConsentNotice(w.engine, []byte(appNotice)))
 		for name, change := range map[string]func(*exchange.Notice){
 			"a text that nobody has":  func(n *exchange.Notice) { n.Hash = strings.Repeat("5a", 32) },
 			"another version":         func(n *exchange.Notice) { n.Version++ },
@@ -48,7 +49,7 @@ func TestConsentNotice(t *testing.T) {
 			}
 		}
 
-		b = w.sites[asker].reconfigure(func(c *Config) { c.Notices = []ConsentNotice{own} })
+		b = w.sites[asker].reconfigure(func(c *Config) { c.Notices = []notice.ConsentNotice{own} })
 		for lang, says := range map[string]string{policy.LangZH: "在应用中撤回。", policy.LangEN: "Withdraw it in the app."} {
 			n, text, err := b.Notice(t.Context(), "counter", f.Covered, "app", lang)
 			if err != nil || n != own.Named(lang) || !strings.HasSuffix(text, says) || !strings.Contains(text, "spouse_name") {
@@ -110,7 +111,7 @@ func TestShippedConsentNotices(t *testing.T) {
 		"no name": {`"app"`, `""`}, "no version": {"3", "0"}, "one language": {`"en"`, `"fr"`}, "no way to withdraw": {`"在应用中撤回。"`, `""`},
 		"what nobody fills in": {"{items}", "{name}"}, "a member made up": {`"version"`, `"final": true, "version"`}, "no JSON": {"{", ""},
 	} {
-		if _, err := ReadConsentNotice(gm.Emmansun(), []byte(strings.Replace(appNotice, change[0], change[1], 1))); err == nil {
+		if _, err := notice.ReadConsentNotice(gm.Emmansun(), []byte(strings.Replace(appNotice, change[0], change[1], 1))); err == nil {
 			t.Errorf("%s: taken", name)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -15,7 +16,8 @@ import (
 // delivered checks a response that the requester already has. Unlike current, it fails only for a deliberate
 // withdrawal, and not because an item, its holder or, in a case, a clerk has gone. It must never decide a release. The
 // argument is in exchange/internal/casework/DESIGN.md.
-func (r revalidator) delivered(ctx context.Context, a *ledger.Access, q request, retain string, inCase bool) error {
+func (r revalidator) delivered(ctx context.Context, a *ledger.Access, q grounds.Request, retain string,
+	inCase bool) error {
 	signing := q.Signing(r.engine)
 	var withdrawn string
 	if err := r.ledger.Read(ctx, func(v *ledger.View) error {
@@ -62,7 +64,7 @@ func endedFact(v *ledger.View, a *ledger.Access) string {
 }
 
 // excuseStaff gives the officers the posts that they had at the delivery. The case checks whoever reads it now.
-func excuseStaff(v *ledger.View, q request, f *policy.Facts) {
+func excuseStaff(v *ledger.View, q grounds.Request, f *policy.Facts) {
 	f.Rostered = true
 	f.Role = q.Operator.Role
 	f.Unit = q.Operator.Unit
@@ -84,7 +86,7 @@ func excuseStaff(v *ledger.View, q request, f *policy.Facts) {
 
 // excuseHolder removes from f what the holder's reorganisation has changed. item is zero if it is not in force. It
 // reports whether the holder must still have a rule for the item.
-func (r revalidator) excuseHolder(v *ledger.View, a *ledger.Access, q request, item exchange.CatalogueItem,
+func (r revalidator) excuseHolder(v *ledger.View, a *ledger.Access, q grounds.Request, item exchange.CatalogueItem,
 	f *policy.Facts) (ruled bool) {
 	provided := item.Item != "" && f.HolderActive
 	var listed, renamed []exchange.View

@@ -27,7 +27,8 @@ type pastWithdrawals struct {
 
 // check fails if delivered would have failed at any moment since the access at index. The caller has checked the
 // present.
-func (p *pastWithdrawals) check(ctx context.Context, a *ledger.Access, index uint64, q request, retain string) error {
+func (p *pastWithdrawals) check(ctx context.Context, a *ledger.Access, index uint64, q grounds.Request,
+	retain string) error {
 	var terms []*ledger.Fact
 	err := p.party.Ledger.Read(ctx, func(v *ledger.View) error {
 		terms = termsOf(v, a)
@@ -69,7 +70,7 @@ func termsOf(v *ledger.View, a *ledger.Access) []*ledger.Fact {
 }
 
 // firstDenial names the guard that denied a response at the first moment at which one did, or returns "".
-func (p *pastWithdrawals) firstDenial(ctx context.Context, moments []ledger.Moment, a *ledger.Access, q request,
+func (p *pastWithdrawals) firstDenial(ctx context.Context, moments []ledger.Moment, a *ledger.Access, q grounds.Request,
 	retain string) (string, error) {
 	var present grounds.Reading
 	err := p.party.Ledger.Read(ctx, func(v *ledger.View) error {
@@ -100,7 +101,7 @@ func withBasisInForce(f policy.Facts, signing policy.Signing) policy.Facts {
 }
 
 // deniedUnder evaluates the facts f under the terms in a view, and names the guard that denies, if any.
-func deniedUnder(v *ledger.View, reader *grounds.Reader, f policy.Facts, a *ledger.Access, q request,
+func deniedUnder(v *ledger.View, reader *grounds.Reader, f policy.Facts, a *ledger.Access, q grounds.Request,
 	retain string) string {
 	then, _ := reader.Read(v, q)    // a view of the past lacks all other facts
 	if then.Facts.Baseline == nil { // without one, the rules could not be read, and expressed no decision

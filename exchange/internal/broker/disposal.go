@@ -130,7 +130,7 @@ func (b *Broker) Dispose(ctx context.Context, system string,
 		}
 		keys = append(keys, party.BodyKey(holder, id))
 	}
-	var changes []Change
+	var changes []records.Change
 	for _, key := range keys {
 		if err := b.discard(ofBody(key)); err != nil {
 			return c, err

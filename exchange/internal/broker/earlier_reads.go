@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 )
@@ -95,10 +96,10 @@ func (e *earlierReads) record(entry ledger.Entry) error {
 	return nil
 }
 
-func operatorCounter(q request) dailyCounter {
+func operatorCounter(q grounds.Request) dailyCounter {
 	return dailyCounter{requester: q.Requester, item: q.Item, operator: q.Operator.Operator}
 }
 
-func unitCounter(q request) dailyCounter {
+func unitCounter(q grounds.Request) dailyCounter {
 	return dailyCounter{requester: q.Requester, item: q.Item, unit: q.Operator.Unit}
 }

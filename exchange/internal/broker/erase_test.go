@@ -13,6 +13,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 )
@@ -215,7 +216,10 @@ func TestErasureSurvives(t *testing.T) {
 			s.store.setFault(func(string) (bool, bool) { defer func() { first = false }(); return first, false })
 		},
 		"keys away": func(_ *world, s *site, _ ledger.ID) {
-			s.reconfigure(func(c *Config) { c.Keys, c.Openers = keysAway{c.Keys}, func() []Opener { return nil } })
+			s.reconfigure(func(c *Config) {
+				c.Keys, c.Openers = keysAway{c.Keys},
+					func() []party.Opener { return nil }
+			})
 		},
 		"older copy": func(w *world, s *site, entry ledger.ID) {
 			old := map[string]map[string][]byte{}
@@ -256,7 +260,7 @@ func TestErasureSurvives(t *testing.T) {
 }
 
 // keysAway is a keyring whose agent does not answer.
-type keysAway struct{ Keys }
+type keysAway struct{ party.Keys }
 
 func (keysAway) OpenLocal(string, []byte, []byte) ([]byte, error) {
 	return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeKeys}
@@ -277,7 +281,7 @@ func TestErasedWithoutItsKey(t *testing.T) {
 		w.erase(asker, entry)
 		for _, dept := range []exchange.Dept{holder, asker} {
 			s := w.sites[dept]
-			s.broker.party.Openers = func() []Opener { return nil }
+			s.broker.party.Openers = func() []party.Opener { return nil }
 			w.ok(s.broker.Forget(holder, entry))
 			s.restart()
 			w.wantDetail(dept)

@@ -191,7 +191,7 @@ func TestDeniedByOldRules(t *testing.T) {
 				w.publishRule()
 				var newer uint64
 				list := []exchange.Reason{test.reason}
-				l := lie{refuse: true, body: func(b *ledger.Body) { b.Reasons = list }, response: func(_ *world, r *response) { r.Reasons = list },
+				l := lie{refuse: true, body: func(b *ledger.Body) { b.Reasons = list }, response: func(_ *world, r *grounds.Response) { r.Reasons = list },
 					access: func(w *world, a *ledger.Access) { newer = test.basis(w, &a.Basis) }}
 				w.ask = func(ctx context.Context, _, _ exchange.Dept, msg []byte) ([]byte, error) {
 					return l.answer(ctx, w, msg)
@@ -233,7 +233,7 @@ func TestLiesInEvidence(t *testing.T) {
 	older := func(w *world, slot ledger.Slot, a *ledger.Access) { a.Basis.At(slot).Version-- }
 	denies := func(code exchange.Code, detail string) lie {
 		list := []exchange.Reason{{Code: code, Detail: detail}}
-		return lie{refuse: true, body: func(b *ledger.Body) { b.Reasons = list }, response: func(_ *world, r *response) { r.Reasons = list }}
+		return lie{refuse: true, body: func(b *ledger.Body) { b.Reasons = list }, response: func(_ *world, r *grounds.Response) { r.Reasons = list }}
 	}
 	for name, test := range map[string]struct {
 		lie   lie

@@ -52,8 +52,8 @@ func (e *expiry) expirePrepared(ctx context.Context) error {
 	now := e.party.Clock()
 	return errors.Join(
 		e.outbox.Fire(ctx, now, ownKey, e.expireOutbox),
-		e.named.Fire(ctx, now, ownKey, func(t records.Timer) ([]Change, error) {
-			return []Change{e.tables.named.Unset(t.Key)}, nil
+		e.named.Fire(ctx, now, ownKey, func(t records.Timer) ([]records.Change, error) {
+			return []records.Change{e.tables.named.Unset(t.Key)}, nil
 		}))
 }
 
@@ -85,7 +85,7 @@ func decodePrepared(raw []byte) (p prepared, entry ledger.Entry) {
 
 func outboxEnd(entry ledger.Entry) time.Time { return party.FromMillis(entry.Origin).Add(outboxLife) }
 
-func (e *expiry) expireOutbox(t records.Timer) ([]Change, error) {
+func (e *expiry) expireOutbox(t records.Timer) ([]records.Change, error) {
 	raw, found, err := e.tables.outbox.Get(t.Key)
 	if err != nil || !found {
 		return nil, err
@@ -93,16 +93,16 @@ func (e *expiry) expireOutbox(t records.Timer) ([]Change, error) {
 	p, entry := decodePrepared(raw)
 	switch {
 	case !outboxEnd(entry).After(t.At): // otherwise a later decision has replaced it, with its own timer
-		return []Change{e.tables.outbox.Unset(t.Key)}, nil
+		return []records.Change{e.tables.outbox.Unset(t.Key)}, nil
 	case entry.ID == idOf(t.Value):
-		return []Change{e.tables.outbox.Set(t.Key, p.tombstone())}, nil
+		return []records.Change{e.tables.outbox.Set(t.Key, p.tombstone())}, nil
 	}
 	return nil, nil
 }
 
 // disposed returns the changes by which a response leaves the outbox early, after its disposal. If its
 // request cannot be read, it stays for the rest of outboxLife.
-func (e *expiry) disposed(entry ledger.Entry) []Change {
+func (e *expiry) disposed(entry ledger.Entry) []records.Change {
 	now := e.party.Clock()
 	if !outboxEnd(entry).After(now) {
 		return nil
@@ -112,12 +112,12 @@ func (e *expiry) disposed(entry ledger.Entry) []Change {
 		return nil
 	}
 	key := outboxKey(q.Requester, q.ID, entry.Access.Request, false)
-	return []Change{e.outbox.Set(records.Timer{At: now, Key: key, Value: entry.ID[:]})}
+	return []records.Change{e.outbox.Set(records.Timer{At: now, Key: key, Value: entry.ID[:]})}
 }
 
 // keyEnd returns until when the idempotency key of a request is kept at least. It outlasts the legal basis, so that
 // a retry with an expired key is denied and cannot release the data a second time.
-func keyEnd(q request) time.Time {
+func keyEnd(q grounds.Request) time.Time {
 	end := party.FromMillis(q.Expires).Add(party.KeyLife)
 	if q.Authority != nil {
 		if basis, err := authority.Decode(q.Authority.Record); err == nil {
@@ -157,7 +157,7 @@ func (e *expiry) retentionEnd(a storedAnswer) (time.Time, error) {
 	return party.AddPeriod(party.FromMillis(entry.Origin), a.Answer.Retain), err
 }
 
-func (e *expiry) expireKey(t records.Timer) ([]Change, error) {
+func (e *expiry) expireKey(t records.Timer) ([]records.Change, error) {
 	sent, found, err := e.tables.requests.Get(t.Key)
 	if err != nil || !found || sent.ID != idOf(t.Value) { // a request that was signed again has its own timer
 		return nil, err
@@ -170,9 +170,9 @@ func (e *expiry) expireKey(t records.Timer) ([]Change, error) {
 		return nil, err
 	}
 	if t.At.After(e.party.Clock()) {
-		return []Change{e.keys.Set(t)}, nil
+		return []records.Change{e.keys.Set(t)}, nil
 	}
-	changes := []Change{e.tables.requests.Unset(t.Key)}
+	changes := []records.Change{e.tables.requests.Unset(t.Key)}
 	if answered && !a.Answer.hasData() {
 		changes = append(changes, e.tables.unsetAnswer(sent.ID)...)
 	}
@@ -180,7 +180,7 @@ func (e *expiry) expireKey(t records.Timer) ([]Change, error) {
 }
 
 // expireTask deletes an asynchronous request that has ended, once the key of its last attempt has expired.
-func (e *expiry) expireTask(t records.Timer) ([]Change, error) {
+func (e *expiry) expireTask(t records.Timer) ([]records.Change, error) {
 	was, found, err := e.tables.tasks.Get(t.Key)
 	if err != nil || !found {
 		return nil, err
@@ -192,7 +192,7 @@ func (e *expiry) expireTask(t records.Timer) ([]Change, error) {
 	_, keyKept, err := e.tables.requests.Raw().Get(name[:])
 	if was.Question != nil || keyKept {
 		t.At = e.party.Clock().Add(party.KeyLife)
-		return []Change{e.tasks.Set(t)}, err
+		return []records.Change{e.tasks.Set(t)}, err
 	}
-	return []Change{e.tables.tasks.Unset(t.Key)}, err
+	return []records.Change{e.tables.tasks.Unset(t.Key)}, err
 }

@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/ledger/store"
 )
 
@@ -179,9 +180,10 @@ func TestFollowUpChecksAreCountedUntilTheyExpire(t *testing.T) {
 		w.asks(asker, "ZJ-1") // its consent lasts three days
 		for _, step := range []struct {
 			after time.Duration
-			want  Unheard
-		}{{0, Unheard{All: 1}}, {6 * oneDay, Unheard{All: 1}}, {oneDay, Unheard{All: 1, Late: 1}},
-			{25 * oneDay, Unheard{All: 1, Late: 1}}, {oneDay, Unheard{}}} {
+			want  consent.Unheard
+		}{{0, consent.Unheard{All: 1}}, {6 * oneDay, consent.Unheard{All: 1}},
+			{oneDay, consent.Unheard{All: 1, Late: 1}},
+			{25 * oneDay, consent.Unheard{All: 1, Late: 1}}, {oneDay, consent.Unheard{}}} {
 			w.pass(step.after)
 			if got := must[NoticeStats](t)(w.sites[holder].broker.NoticeStats(t.Context())).Unheard; got != step.want {
 				t.Errorf("at %v: %+v, want %+v", w.now(), got, step.want)

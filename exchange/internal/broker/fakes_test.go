@@ -14,6 +14,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/material"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/policy"
@@ -122,10 +123,10 @@ var errDisk = errors.New("the disk failed")
 func newMemStore() *memStore { return &memStore{rows: map[string]map[string][]byte{}} }
 
 func (s *memStore) Put(kind string, key, v []byte) error {
-	return s.Update([]Change{{Kind: kind, Key: key, Value: v}})
+	return s.Update([]records.Change{{Kind: kind, Key: key, Value: v}})
 }
 
-func (s *memStore) Update(changes []Change) error {
+func (s *memStore) Update(changes []records.Change) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.writes++

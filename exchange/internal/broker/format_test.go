@@ -35,19 +35,20 @@ func fixedKey(t *testing.T) *gm.PrivateKey {
 	return key
 }
 
-func fixedRequest() request {
+func fixedRequest() grounds.Request {
 	age := exchange.View{Field: "birth_date", Mode: exchange.Predicate, Predicate: "age>=18"}
-	return request{Suite: gm.Suite, Origin: "city.gov.example/ledger", ID: ledger.ID{0x01, 15: 0x10}, Nonce: run(0x20), Requester: "zhujian",
+	return grounds.Request{Suite: gm.Suite, Origin: "city.gov.example/ledger", ID: ledger.ID{0x01, 15: 0x10}, Nonce: run(0x20), Requester: "zhujian",
 		Holder: "minzheng", RequesterCert: run(0x40), HolderCert: run(0x60), Item: "civil/marriage-record",
 		Subject: exchange.Subject{Kind: exchange.Person, ID: "990102199403120029"}, Views: []exchange.View{age}, Purpose: "housing-eligibility",
-		Matter: "000700001000", Case: caseProof{Case: "GZ-2026-000123", Key: "0123456789abcdef0123456789abcdef", Salt: run(0x80)},
-		Operator: operatorProof{Operator: "zj-017", Role: "case_handler", Salt: run(0xa0), Key: authority.Key{4, 64: 1}, SignedAt: 1795426199,
+		Matter: "000700001000", Case: grounds.CaseProof{Case: "GZ-2026-000123", Key: "0123456789abcdef0123456789abcdef", Salt: run(0x80)},
+		Operator: grounds.OperatorProof{Operator: "zj-017", Role: "case_handler", Salt: run(0xa0), Key: authority.Key{4, 64: 1}, SignedAt: 1795426199,
 			Signature: gm.Signature{5, 63: 6}, Unit: "城关镇便民服务中心"},
-		Authority: &authorityProof{Key: "fedcba9876543210fedcba9876543210", Record: []byte("a record"), Salt: run(0xc0),
+		Authority: &grounds.AuthorityProof{Key: "fedcba9876543210fedcba9876543210", Record: []byte("a record"),
+			Salt:  run(0xc0),
 			Wider: []authority.Opening{{Record: []byte("a wider one"), Salt: run(0xd0)}}},
 		Tag: ledger.Tag{1, 15: 2}, Epoch: "2026-11", Issued: 1795426200123, Expires: 1795426500123, Seen: 4711,
 		Expect: map[exchange.Field]string{"spouse_id_no": "990102199208250011"},
-		Supervisor: &operatorProof{Operator: "zj-001", Role: "supervisor", Salt: run(0xe0), Key: authority.Key{4, 64: 2}, SignedAt: 1795426198,
+		Supervisor: &grounds.OperatorProof{Operator: "zj-001", Role: "supervisor", Salt: run(0xe0), Key: authority.Key{4, 64: 2}, SignedAt: 1795426198,
 			Signature: gm.Signature{7, 63: 8}, Unit: "城关镇便民服务中心"}, SubjectName: "李秀英"}
 }
 
@@ -68,8 +69,8 @@ func TestFormat(t *testing.T) {
 	golden.Value(t, "request-deferral", newer)
 	newer.Admission = &grounds.Admission{Entry: ledger.ID{1, 15: 3}, Request: []byte("a request")}
 	golden.Whole(t, "request-match", newer)
-	golden.Whole(t, "signed", signed{Body: []byte("a body"), Sig: gm.Signature{1, 63: 2}})
-	resp := response{Suite: gm.Suite, Request: run(1), Entry: ledger.ID{1, 15: 3}, Holder: "minzheng", Requester: "zhujian",
+	golden.Whole(t, "signed", grounds.Signed{Body: []byte("a body"), Sig: gm.Signature{1, 63: 2}})
+	resp := grounds.Response{Suite: gm.Suite, Request: run(1), Entry: ledger.ID{1, 15: 3}, Holder: "minzheng", Requester: "zhujian",
 		Outcome: exchange.Refused, AsOf: 1795426201000, Retain: "P30D", Annotations: [][]byte{[]byte("a note")},
 		Presentation: &material.Presentation{Body: []byte("a material"), Sig: gm.Signature{3, 63: 4}, SubjectSalt: run(5),
 			Disclosed: []material.Disclosure{{Salt: run(6), Field: "marital_status", Value: "已婚"}},
@@ -130,9 +131,9 @@ func TestFormatOmitted(t *testing.T) {
 		v    any
 		want string
 	}{
-		"case":      {caseProof{Case: "1"}, "a2016131035820" + strings.Repeat("00", 32)},
-		"operator":  {operatorProof{Operator: "1"}, "a2016131035820" + strings.Repeat("00", 32)},
-		"authority": {authorityProof{Key: "1"}, "a301613102f6035820" + strings.Repeat("00", 32)},
+		"case":      {grounds.CaseProof{Case: "1"}, "a2016131035820" + strings.Repeat("00", 32)},
+		"operator":  {grounds.OperatorProof{Operator: "1"}, "a2016131035820" + strings.Repeat("00", 32)},
+		"authority": {grounds.AuthorityProof{Key: "1"}, "a301613102f6035820" + strings.Repeat("00", 32)},
 		"view":      {exchange.View{Field: "f", Mode: exchange.Value}, "a20161660205"},
 		"reason":    {exchange.Reason{Code: "X"}, "a1016158"},
 		"reply":     {reply{}, "a10150" + strings.Repeat("00", 16)},
@@ -146,7 +147,7 @@ func TestFormatOmitted(t *testing.T) {
 	whole := fixedRequest()
 	bare := whole
 	bare.Authority, bare.Seen, bare.Expect, bare.Supervisor, bare.SubjectName = nil, 0, nil, nil, ""
-	for to, from := range map[*map[uint64]any]request{&all: whole, &q: bare} {
+	for to, from := range map[*map[uint64]any]grounds.Request{&all: whole, &q: bare} {
 		if err := canon.Unmarshal(canon.MustMarshal(from), to); err != nil {
 			t.Fatal(err)
 		}
@@ -162,28 +163,28 @@ func TestFormatSignatures(t *testing.T) {
 	t.Parallel()
 	key := fixedKey(t)
 	for name, domain := range map[string]string{"request-signed": "xinqiao/ask/v1", "response-signed": "xinqiao/answer/v1"} {
-		body := map[string]any{"request-signed": fixedRequest(), "response-signed": response{Suite: gm.Suite, Outcome: exchange.NoRecord}}[name]
+		body := map[string]any{"request-signed": fixedRequest(), "response-signed": grounds.Response{Suite: gm.Suite, Outcome: exchange.NoRecord}}[name]
 		msg := golden.Bytes(t, name, func() []byte {
 			b := canon.MustMarshal(body)
 			sig, err := gm.Emmansun().Sign(key, gm.Preimage(domain, b))
 			if err != nil {
 				t.Fatal(err)
 			}
-			return canon.MustMarshal(signed{Body: b, Sig: sig})
+			return canon.MustMarshal(grounds.Signed{Body: b, Sig: sig})
 		})
 		open := func(e gm.Engine, msg []byte) error {
 			if name == "request-signed" {
-				var q request
+				var q grounds.Request
 				return party.OpenSigned(e, key.Public(), grounds.DomainRequest, msg, &q)
 			}
-			var r response
+			var r grounds.Response
 			return party.OpenSigned(e, key.Public(), domainResponse, msg, &r)
 		}
 		for _, e := range []gm.Engine{gm.Emmansun(), gm.Tjfoc()} {
 			if err := open(e, msg); err != nil {
 				t.Errorf("%s, %s: %v", name, e.Name(), err)
 			}
-			var s signed
+			var s grounds.Signed
 			if err := canon.Unmarshal(msg, &s); err != nil {
 				t.Fatal(err)
 			}
@@ -207,7 +208,7 @@ func TestFormatSignatures(t *testing.T) {
 func TestFormatCommitments(t *testing.T) {
 	t.Parallel()
 	e := gm.Emmansun()
-	msg := canon.MustMarshal(signed{Body: canon.MustMarshal(fixedRequest()), Sig: gm.Signature{1, 63: 2}})
+	msg := canon.MustMarshal(grounds.Signed{Body: canon.MustMarshal(fixedRequest()), Sig: gm.Signature{1, 63: 2}})
 	digest, entry := grounds.Digest(e, msg), ledger.ID{1, 15: 3}
 	commitment := grounds.CaseCommitment(e, run(0x80), "GZ-2026-000123", "minzheng")
 	if got := e.Sum([]byte("SM-1\x00xinqiao/request/v1\x00"), msg); digest != got {

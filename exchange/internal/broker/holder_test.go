@@ -24,7 +24,7 @@ import (
 type lie struct {
 	material func(w *world) material.Material
 	views    func([]exchange.View) []exchange.View
-	response func(w *world, r *response)
+	response func(w *world, r *grounds.Response)
 	signer   exchange.Dept // of the response
 	sealTo   exchange.Dept
 	context  func(request gm.Digest, entry ledger.ID) []byte
@@ -37,11 +37,11 @@ type lie struct {
 // answer is the lying holder's node: it appends an entry that the ledger takes,
 // and answers.
 func (l lie) answer(ctx context.Context, w *world, msg []byte) ([]byte, error) {
-	b, q := w.sites[holder].broker, must[request](w.t)(party.ReadUnverified(msg))
+	b, q := w.sites[holder].broker, must[grounds.Request](w.t)(party.ReadUnverified(msg))
 	r := must[inputs](w.t)(b.readInputs(ctx, q))
 	id := ledger.NewID()
 	digest := grounds.Digest(w.engine, msg)
-	resp := response{Suite: gm.Suite, Request: digest, Entry: id, Holder: holder, Requester: asker, Outcome: exchange.Allowed, AsOf: w.now().UnixMilli()}
+	resp := grounds.Response{Suite: gm.Suite, Request: digest, Entry: id, Holder: holder, Requester: asker, Outcome: exchange.Allowed, AsOf: w.now().UnixMilli()}
 	body := q.Detail()
 	body.Salt, body.Request, body.Beside, body.Emergencies, body.Rule = party.Nonce(), msg, r.Beside, r.Emergencies, policy.Decide(r.Facts).Rule
 	if l.refuse {
@@ -123,21 +123,23 @@ func TestDishonestHolder(t *testing.T) {
 		{"more fields", lie{views: func(v []exchange.View) []exchange.View { return append(v, value("registered_on")) }}, exchange.CodeMaterial},
 		{"fewer fields", lie{views: func(v []exchange.View) []exchange.View { return v[:1] }}, exchange.CodeMaterial},
 		{"other fields", lie{views: func(v []exchange.View) []exchange.View { v[1] = value("registered_on"); return v }}, exchange.CodeMaterial},
-		{"an edited field", lie{response: func(_ *world, r *response) { r.Presentation.Disclosed[0].Value = "single" }}, exchange.CodeMaterial},
+		{"an edited field", lie{response: func(_ *world, r *grounds.Response) { r.Presentation.Disclosed[0].Value = "single" }}, exchange.CodeMaterial},
 		{"a material that another issued", lie{material: func(w *world) material.Material {
 			m := w.members[other]
 			return must[material.Material](w.t)(material.Issue(w.engine, m.keys, rand.Reader, material.Draft{Item: marriage, Schema: 1, Subject: wife(),
 				Issuer: holder, Cert: w.engine.Sum(m.sign), IssuedAt: w.now(), Fields: []material.FieldValue{{Field: "marital_status", Value: "x"}, {Field: "spouse_name", Value: "y"}}}))
 		}}, exchange.CodeMaterial},
-		{"no material", lie{response: func(_ *world, r *response) { r.Presentation = nil }}, exchange.CodeBinding},
-		{"allowed with reasons", lie{response: func(_ *world, r *response) { r.Reasons = []exchange.Reason{{Code: exchange.DenyCase}} }}, exchange.CodeBinding},
-		{"a response of another request", lie{response: func(_ *world, r *response) { r.Request[0] ^= 1 }}, exchange.CodeBinding},
-		{"a response with another entry", lie{response: func(_ *world, r *response) { r.Entry[0] ^= 1 }}, exchange.CodeBinding},
-		{"a response by another holder", lie{response: func(_ *world, r *response) { r.Holder = other }}, exchange.CodeBinding},
-		{"a response to another requester", lie{response: func(_ *world, r *response) { r.Requester = other }}, exchange.CodeBinding},
-		{"an unknown suite", lie{response: func(_ *world, r *response) { r.Suite = "SM-0" }}, exchange.CodeBinding},
-		{"as of last year", lie{response: func(_ *world, r *response) { r.AsOf -= 365 * 24 * time.Hour.Milliseconds() }}, exchange.CodeBinding},
-		{"as of tomorrow", lie{response: func(_ *world, r *response) { r.AsOf += 24 * time.Hour.Milliseconds() }}, exchange.CodeBinding},
+		{"no material", lie{response: func(_ *world, r *grounds.Response) { r.Presentation = nil }},
+			exchange.CodeBinding},
+		{"allowed with reasons", lie{response: func(_ *world, r *grounds.Response) { r.Reasons = []exchange.Reason{{Code: exchange.DenyCase}} }}, exchange.CodeBinding},
+		{"a response of another request", lie{response: func(_ *world, r *grounds.Response) { r.Request[0] ^= 1 }}, exchange.CodeBinding},
+		{"a response with another entry", lie{response: func(_ *world, r *grounds.Response) { r.Entry[0] ^= 1 }}, exchange.CodeBinding},
+		{"a response by another holder", lie{response: func(_ *world, r *grounds.Response) { r.Holder = other }}, exchange.CodeBinding},
+		{"a response to another requester", lie{response: func(_ *world, r *grounds.Response) { r.Requester = other }}, exchange.CodeBinding},
+		{"an unknown suite", lie{response: func(_ *world, r *grounds.Response) { r.Suite = "SM-0" }},
+			exchange.CodeBinding},
+		{"as of last year", lie{response: func(_ *world, r *grounds.Response) { r.AsOf -= 365 * 24 * time.Hour.Milliseconds() }}, exchange.CodeBinding},
+		{"as of tomorrow", lie{response: func(_ *world, r *grounds.Response) { r.AsOf += 24 * time.Hour.Milliseconds() }}, exchange.CodeBinding},
 		{"another department's signature", lie{signer: other}, exchange.CodeSignature},
 		{"sealed to another", lie{sealTo: other}, exchange.CodeEnvelope},
 		{"sealed for another entry", lie{context: func(d gm.Digest, id ledger.ID) []byte { id[0] ^= 1; return sealContext(d, id) }}, exchange.CodeEnvelope},
@@ -148,7 +150,7 @@ func TestDishonestHolder(t *testing.T) {
 		{"a response for a denied entry", lie{refuse: true, reply: func(_ *world, r *reply) { r.Sealed, r.Denial = r.Denial, nil }}, exchange.CodeBinding},
 		{"a denial that says allowed", lie{refuse: true, access: func(*world, *ledger.Access) {}, signer: other}, exchange.CodeSignature},
 		{"a denial with other reasons than recorded", lie{refuse: true, body: func(b *ledger.Body) { b.Reasons = []exchange.Reason{{Code: exchange.DenyOperator}} }}, exchange.CodeBinding},
-		{"a denial without reasons", lie{refuse: true, response: func(_ *world, r *response) { r.Reasons = nil }, body: func(b *ledger.Body) { b.Reasons = nil }}, exchange.CodeBinding},
+		{"a denial without reasons", lie{refuse: true, response: func(_ *world, r *grounds.Response) { r.Reasons = nil }, body: func(b *ledger.Body) { b.Reasons = nil }}, exchange.CodeBinding},
 		{"no body", lie{reply: func(_ *world, r *reply) { r.Body = nil }}, exchange.CodeEnvelope},
 		{"another body than committed to", lie{access: func(_ *world, a *ledger.Access) { a.Body[0] ^= 1 }}, exchange.CodeBinding},
 		{"a body about another person", lie{body: func(b *ledger.Body) { b.Subject = stranger() }}, exchange.CodeBinding},
@@ -173,7 +175,8 @@ func TestDishonestHolder(t *testing.T) {
 			*a.Basis.At(ledger.SlotAuthority) = w.factRef(ledger.FactAuthority, w.consent(9))
 		}}, exchange.CodeBinding},
 		{"an entry on another case", lie{access: func(w *world, a *ledger.Access) {
-			b, r := w.sites[asker].broker, request{Holder: holder, Case: caseProof{Case: "ZJ-2026-0999"}}
+			b, r := w.sites[asker].broker, grounds.Request{Holder: holder,
+				Case: grounds.CaseProof{Case: "ZJ-2026-0999"}}
 			w.ok(b.consents.OpenCase(w.t.Context(), r.Case.Case, holder, r.Subject))
 			w.ok(b.consents.AttachCase(&r))
 			*a.Basis.At(ledger.SlotCase) = w.factRef(ledger.FactCase, r.Case.Key)
@@ -322,7 +325,7 @@ func TestStaleEntry(t *testing.T) {
 // although the ledger refuses its entry.
 func answerStale(ctx context.Context, w *world, msg []byte) ([]byte, error) {
 	b, m := w.sites[holder].broker, w.members[asker]
-	q := must[request](w.t)(party.ReadUnverified(msg))
+	q := must[grounds.Request](w.t)(party.ReadUnverified(msg))
 	r := must[inputs](w.t)(b.readInputs(ctx, q))
 	shown := must[material.Presentation](w.t)(w.record.Present(q.Views, nil, w.now()))
 	x, id := newIncoming(b, asker, msg), ledger.NewID()

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 )
@@ -58,7 +59,7 @@ func TestNames(t *testing.T) {
 		if n := w.reads(id); n != 2 {
 			t.Errorf("%d reads were used up", n)
 		}
-		w.wantRejudged(w.draft(holder), "allowed", "allowed", string(GapWithheld), string(GapWithheld))
+		w.wantRejudged(w.draft(holder), "allowed", "allowed", string(party.GapWithheld), string(party.GapWithheld))
 		w.wantJudged("", "", verify.GapWithheld, verify.GapWithheld)
 		w.wantRange("", "", verify.GapWithheld, verify.GapWithheld)
 

@@ -18,7 +18,7 @@ func (w *world) wantUndecided(err error) {
 }
 
 // tagsAway is a keyring whose agent does not answer for the names of quota counters.
-type tagsAway struct{ Keys }
+type tagsAway struct{ party.Keys }
 
 func (k tagsAway) LocalTag(purpose string, data []byte) (gm.Digest, error) {
 	if purpose != "use" {

@@ -60,9 +60,9 @@ func lapseChecks(key []byte, validTo int64) []records.Timer {
 }
 
 // hold returns the changes that note a licence in the response to a request.
-func (l *lapseEvents) hold(issuer exchange.Dept, shown licence.Ref, request ledger.ID) []Change {
+func (l *lapseEvents) hold(issuer exchange.Dept, shown licence.Ref, request ledger.ID) []records.Change {
 	key := heldKey(&shown, request)
-	changes := []Change{l.tables.held.Set(key, canon.MustMarshal(held{Holder: issuer, ValidTo: shown.ValidTo}))}
+	changes := []records.Change{l.tables.held.Set(key, canon.MustMarshal(held{Holder: issuer, ValidTo: shown.ValidTo}))}
 	for _, t := range lapseChecks(key, shown.ValidTo) {
 		changes = append(changes, l.checks.Set(t))
 	}
@@ -70,9 +70,9 @@ func (l *lapseEvents) hold(issuer exchange.Dept, shown licence.Ref, request ledg
 }
 
 // drop is the reverse of hold.
-func (l *lapseEvents) drop(shown licence.Ref, request ledger.ID) []Change {
+func (l *lapseEvents) drop(shown licence.Ref, request ledger.ID) []records.Change {
 	key := heldKey(&shown, request)
-	changes := []Change{l.tables.held.Unset(key)}
+	changes := []records.Change{l.tables.held.Unset(key)}
 	for _, t := range lapseChecks(key, shown.ValidTo) {
 		changes = append(changes, l.checks.Unset(t))
 	}
@@ -122,7 +122,7 @@ func (l *lapseEvents) follow(ctx context.Context, list *ledger.Fact) error {
 	} else if err != nil {
 		return err
 	}
-	var changes []Change
+	var changes []records.Change
 	for _, f := range changed {
 		part, _ := material.DecodeStandings(f.Content) // Standings has accepted it
 		for id := range slices.Chunk(slices.Concat(part.Suspended, part.Revoked, part.Replaced, part.Resumed), 16) {
@@ -144,7 +144,7 @@ func (l *lapseEvents) follow(ctx context.Context, list *ledger.Fact) error {
 func (l *lapseEvents) check(ctx context.Context, j *event.Journal, now time.Time) error {
 	// Only this goroutine reads the timers, so they need no lock of their own.
 	return l.checks.Fire(ctx, now, func([]byte) string { return "\x00lapses" },
-		func(t records.Timer) ([]Change, error) { return nil, l.announce(ctx, j, t) })
+		func(t records.Timer) ([]records.Change, error) { return nil, l.announce(ctx, j, t) })
 }
 
 // announce journals an event if a held licence is in another state than was last reported, and is not valid.

@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -80,7 +81,7 @@ func (a accounts) all() (list []*account) {
 func (a accounts) hasGuesses() bool { return a.probes != nil || a.birthDates != nil }
 
 // accountsOf finds what the request draws on, by the facts of its decision.
-func (b *Broker) accountsOf(q request, f policy.Facts) (a accounts, err error) {
+func (b *Broker) accountsOf(q grounds.Request, f policy.Facts) (a accounts, err error) {
 	this := []gm.Digest{b.cfg.Engine.Sum(q.ID[:])}
 	for _, p := range q.People() {
 		if !p.Signs() {
@@ -154,7 +155,7 @@ func caseCounts(f policy.Facts) time.Time {
 
 // incident is one person's in one incident, by its number. An honest node has one tag for it,
 // by which everybody sees when its hours are over; with a second they would begin anew.
-func (b *Broker) incident(q request, until time.Time) (*account, error) {
+func (b *Broker) incident(q grounds.Request, until time.Time) (*account, error) {
 	record, err := authority.Decode(q.Authority.Record)
 	if err != nil {
 		return nil, err
@@ -184,7 +185,7 @@ type guess struct {
 	Params exchange.Params `cbor:"5,keyasint,omitempty"` // each period is another guess
 }
 
-func (b *Broker) guesses(q request, day time.Time) (list []gm.Digest) {
+func (b *Broker) guesses(q grounds.Request, day time.Time) (list []gm.Digest) {
 	for _, v := range q.Views {
 		if !policy.Probes(v) {
 			continue
@@ -306,7 +307,8 @@ func precedes(p *party.Party, access ledger.ID, issued int64) (bool, error) {
 
 // charge returns the changes that count a response against its quotas, and locks those until done is called. It repeats
 // the decision with their current values, so that only one of two concurrent requests gets the last read.
-func (x *incoming) charge(quotas accounts, d decision, answer ledger.ID) (changes []Change, done func(), err error) {
+func (x *incoming) charge(quotas accounts, d decision, answer ledger.ID) (changes []records.Change, done func(),
+	err error) {
 	var unlock []func()
 	done = func() {
 		for _, fn := range unlock {
@@ -349,7 +351,7 @@ func (x *incoming) charge(quotas accounts, d decision, answer ledger.ID) (change
 }
 
 // stored returns the change that keeps the account's uses until the last of them expires.
-func (a *account) stored(t tables) (Change, error) {
+func (a *account) stored(t tables) (records.Change, error) {
 	last := slices.MaxFunc(a.uses, func(u, v use) int { return int(u.Until - v.Until) })
 	return t.uses.Set(a.key[:], party.FromMillis(last.Until), a.uses)
 }

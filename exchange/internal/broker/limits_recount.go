@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/ledger"
 )
 
@@ -48,7 +49,7 @@ func isWrongGuess(r exchange.Reason) bool {
 }
 
 // chargedFor returns the accounts that a request has drawn on. A refused one has used only its guesses.
-func chargedFor(b *Broker, q request, in inputs, refused bool) (charged []*account, err error) {
+func chargedFor(b *Broker, q grounds.Request, in inputs, refused bool) (charged []*account, err error) {
 	var all accounts
 	if in.Facts.Own.Present {
 		all, err = OwnRequestsOf(b).accounts(q, in)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/policy/authority"
@@ -302,7 +303,7 @@ func TestPredicateEveryDay(t *testing.T) {
 	t.Parallel()
 	b := &Broker{cfg: Config{Engine: newCast(t).engine}}
 	at := time.Date(2026, 11, 3, 15, 59, 59, 0, time.UTC)
-	q := request{Case: caseProof{Case: testCase}, Views: []exchange.View{{Field: "birth_date", Mode: exchange.Predicate, Predicate: "age>=18"}}}
+	q := grounds.Request{Case: grounds.CaseProof{Case: testCase}, Views: []exchange.View{{Field: "birth_date", Mode: exchange.Predicate, Predicate: "age>=18"}}}
 	today, tonight, tomorrow := b.guesses(q, dayEnds(at.Add(-15*time.Hour))), b.guesses(q, dayEnds(at)), b.guesses(q, dayEnds(at.Add(time.Second)))
 	if !slices.Equal(today, tonight) || slices.Equal(tonight, tomorrow) || len(today) != 1 {
 		t.Error("a day does not end at midnight in Beijing")

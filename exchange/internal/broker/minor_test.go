@@ -11,6 +11,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
@@ -143,15 +144,15 @@ func TestForgedSupervisors(t *testing.T) {
 	c := newCast(t)
 	ticket := func(dept exchange.Dept, i int) gm.Digest { return c.members[dept].tickets[i].Salt }
 	for name, test := range map[string]struct {
-		supervisor operatorProof
+		supervisor grounds.OperatorProof
 		code       exchange.Code
 	}{
-		"the operator":                {operatorProof{Operator: handler, Role: policy.Supervisor, Salt: ticket(asker, 0)}, exchange.CodeField},
-		"nobody":                      {operatorProof{}, exchange.DenySupervisor},
-		"an invented name":            {operatorProof{Operator: "op-9999", Role: policy.Supervisor, Salt: ticket(asker, 1)}, exchange.DenySupervisor},
-		"a name without a ticket":     {operatorProof{Operator: boss, Role: policy.Supervisor}, exchange.DenySupervisor},
-		"another department's":        {operatorProof{Operator: boss, Role: policy.Supervisor, Salt: ticket(other, 1)}, exchange.DenySupervisor},
-		"a supervisor in lesser role": {operatorProof{Operator: boss, Role: "case_handler", Salt: ticket(asker, 1)}, exchange.DenySupervisor},
+		"the operator":                {grounds.OperatorProof{Operator: handler, Role: policy.Supervisor, Salt: ticket(asker, 0)}, exchange.CodeField},
+		"nobody":                      {grounds.OperatorProof{}, exchange.DenySupervisor},
+		"an invented name":            {grounds.OperatorProof{Operator: "op-9999", Role: policy.Supervisor, Salt: ticket(asker, 1)}, exchange.DenySupervisor},
+		"a name without a ticket":     {grounds.OperatorProof{Operator: boss, Role: policy.Supervisor}, exchange.DenySupervisor},
+		"another department's":        {grounds.OperatorProof{Operator: boss, Role: policy.Supervisor, Salt: ticket(other, 1)}, exchange.DenySupervisor},
+		"a supervisor in lesser role": {grounds.OperatorProof{Operator: boss, Role: "case_handler", Salt: ticket(asker, 1)}, exchange.DenySupervisor},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

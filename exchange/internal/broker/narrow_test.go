@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -186,11 +187,13 @@ func TestCalledNarrower(t *testing.T) {
 	t.Parallel()
 	c := newCast(t)
 	more := exchange.ItemView{Item: marriage, View: value("registered_on")}
-	for name, lie := range map[string]func(w *world, q *request, was, now authority.Record){
-		"and shows both":        func(*world, *request, authority.Record, authority.Record) {},
-		"and shows nothing":     func(_ *world, q *request, _, _ authority.Record) { q.Authority.Wider = nil },
-		"and shows the new one": func(_ *world, q *request, _, _ authority.Record) { q.Authority.Wider[0].Record = q.Authority.Record },
-		"and invents a wider one": func(w *world, q *request, was, now authority.Record) {
+	for name, lie := range map[string]func(w *world, q *grounds.Request, was, now authority.Record){
+		"and shows both":    func(*world, *grounds.Request, authority.Record, authority.Record) {},
+		"and shows nothing": func(_ *world, q *grounds.Request, _, _ authority.Record) { q.Authority.Wider = nil },
+		"and shows the new one": func(_ *world, q *grounds.Request, _, _ authority.Record) {
+			q.Authority.Wider[0].Record = q.Authority.Record
+		},
+		"and invents a wider one": func(w *world, q *grounds.Request, was, now authority.Record) {
 			was.Views = now.Views
 			q.Authority.Wider[0].Record = must[[]byte](w.t)(was.Encode())
 		},

@@ -3,13 +3,15 @@ package broker
 import (
 	"context"
 	"time"
+
+	"xinqiao/exchange/internal/privacy/consent"
 )
 
 // NoticeStats counts the notices that nobody was told yet, and the consents about which
 // people have to be asked.
 type NoticeStats struct {
 	Due, Deferred uint64
-	Unheard       Unheard
+	Unheard       consent.Unheard
 	Oldest        time.Time // since when the first of those due is due; zero without one
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/policy"
@@ -315,7 +316,8 @@ func TestNoticeStatute(t *testing.T) {
 		record.Basis, record.Collection = exchange.BasisStatutoryDuty, authority.Collection{Channel: "none", Assurance: policy.Statutory}
 		record.Statute = []exchange.Statute{{Act: "社会救助暂行办法", Article: "第五十八条", Duty: "核对家庭状况"}}
 		q.Authority.Record = must[[]byte](t)(record.Encode())
-		w.ok(b.cfg.Store.Update(must[[]Change](t)(b.notices.Prepare(t.Context(), q, entry, exchange.Allowed, "P30D"))))
+		w.ok(b.cfg.Store.Update(must[[]records.Change](t)(b.notices.Prepare(t.Context(), q, entry, exchange.Allowed,
+			"P30D"))))
 		if due := w.due(); len(due) != 2 || due[1].Basis != "statutory_duty" || !strings.Contains(due[1].Text, "社会救助暂行办法 第五十八条 核对家庭状况") {
 			t.Errorf("%d notices: %+v", len(due), due)
 		}

@@ -6,7 +6,9 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/core/tracing"
 )
 
@@ -37,7 +39,7 @@ func (o OwnRequests) Ask(ctx context.Context, q exchange.Question) (none exchang
 		return none, nil, err
 	}
 	entry := recorded.entry
-	changes := []Change{recorded.keepDetail(x.party)}
+	changes := []records.Change{recorded.keepDetail(x.party)}
 	answer, err := x.open(ctx, recorded)
 	if err == nil && answer.Outcome != exchange.Refused {
 		changes = append(changes, x.queues.acks.Enqueue(party.BodyKey(entry.Author, entry.ID), entry.Author))
@@ -51,7 +53,7 @@ func (o OwnRequests) Ask(ctx context.Context, q exchange.Question) (none exchang
 
 // misusesPortalOperator reports whether a request hides its officer behind the portal's name, or fetches a person's own
 // record under an officer's. Broker.Ask refuses that name, so no system can have such a record stored.
-func misusesPortalOperator(q request) bool {
+func misusesPortalOperator(q grounds.Request) bool {
 	own := q.OwnRequest()
 	return !own.AsksRelationship() && (own != nil) != (q.Operator.Operator == exchange.PortalOperator)
 }

@@ -86,7 +86,7 @@ func (x *incoming) annotate(key ledger.Signer, entry ledger.ID, at time.Time, r 
 }
 
 // allowDownloads returns the records with which Piece serves the attachments of a response.
-func (x *incoming) allowDownloads(p prepared, files []attachment) ([]Change, error) {
+func (x *incoming) allowDownloads(p prepared, files []attachment) ([]records.Change, error) {
 	if len(files) == 0 {
 		return nil, nil
 	}
@@ -97,7 +97,7 @@ func (x *incoming) allowDownloads(p prepared, files []attachment) ([]Change, err
 	}
 	slices.Sort(n.Files)
 	kept, err := x.tables.named.Set(party.BodyKey(p.entry.Author, p.entry.ID), n)
-	return []Change{kept, x.expiry.named.Set(records.Timer{At: outboxEnd(p.entry), Key: kept.Key})}, err
+	return []records.Change{kept, x.expiry.named.Set(records.Timer{At: outboxEnd(p.entry), Key: kept.Key})}, err
 }
 
 // Piece gives a requester a piece of a file that an answer to it names. Each piece passes the
@@ -172,7 +172,7 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 }
 
 // readPiece reads a piece of a file that the response to a request names.
-func readPiece(b *Broker, q request, file exchange.Part, n int) ([]byte, error) {
+func readPiece(b *Broker, q grounds.Request, file exchange.Part, n int) ([]byte, error) {
 	if q.Admission != nil {
 		return b.rolls.Piece(q.Admission.Entry, n)
 	}
@@ -187,7 +187,7 @@ func filesExpired(p *party.Party, requester exchange.Dept, id ledger.ID) bool {
 
 // servedRequest returns the request that this holder served with an entry, and the terms of its response.
 // The terms are nil if the outbox no longer has that response.
-func servedRequest(b *Broker, id ledger.ID) (q request, terms *responseTerms, err error) {
+func servedRequest(b *Broker, id ledger.ID) (q grounds.Request, terms *responseTerms, err error) {
 	_, entry, err := b.party.Access(b.cfg.Self, id)
 	if err != nil {
 		return q, nil, err
@@ -196,7 +196,7 @@ func servedRequest(b *Broker, id ledger.ID) (q request, terms *responseTerms, er
 	switch {
 	case err != nil:
 		return q, nil, err
-	case gap == GapErased:
+	case gap == party.GapErased:
 		return q, nil, party.ErasedError("broker.Piece")
 	case gap != "":
 		return q, nil, fmt.Errorf("read the request of entry %s: %s", id, gap)
@@ -256,7 +256,8 @@ func (b *Broker) saidOnce(holder grounds.Party, a exchange.Annotation, signed []
 }
 
 // verifyAnnotations checks the signed statements about attachments against the request and the disclosed fields.
-func (b *Broker) verifyAnnotations(holder grounds.Party, q request, r response, shown []exchange.Disclosed) error {
+func (b *Broker) verifyAnnotations(holder grounds.Party, q grounds.Request, r grounds.Response,
+	shown []exchange.Disclosed) error {
 	for _, signed := range r.Annotations {
 		var text string
 		var a exchange.Annotation

@@ -21,6 +21,7 @@ import (
 	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/material"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 )
@@ -277,7 +278,7 @@ func TestCopySwapped(t *testing.T) {
 
 // lyingVault is that of a holder who gives out something else.
 type lyingVault struct {
-	Vault
+	licence.Vault
 	number func(int) int
 	piece  func([]byte) []byte
 }
@@ -306,8 +307,8 @@ func TestCopyOfAnother(t *testing.T) {
 					m := w.members[holder]
 					return must[material.Material](t)(material.Issue(w.engine, m.keys, rand.Reader, material.Draft{Item: marriage, Schema: 1, Subject: wife(), Issuer: holder, Cert: w.engine.Sum(m.sign),
 						IssuedAt: w.now(), Fields: []material.FieldValue{{Field: "marital_status", Value: file.String()}, {Field: "spouse_name", Value: "y"}}}))
-				}, response: func(w *world, r *response) {
-					q := must[request](t)(party.ReadUnverified(msg))
+				}, response: func(w *world, r *grounds.Response) {
+					q := must[grounds.Request](t)(party.ReadUnverified(msg))
 					note := must[[]byte](t)(json.Marshal(exchange.Annotation{Entry: r.Entry.String(), Holder: holder, Recipient: asker, Item: q.Item, Field: "marital_status", File: hash, Purpose: q.Purpose, Matter: q.Matter}))
 					r.Annotations = [][]byte{must[[]byte](t)(party.Sign(w.members[holder].keys, domainAnnotation, string(note)))}
 				}}.answer(ctx, w, msg)

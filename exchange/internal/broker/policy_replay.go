@@ -44,8 +44,8 @@ func (b *Broker) Draft(rules []policy.Rule, own policy.Restrictions) *Draft {
 // Rejudged is what an entry says was decided, beside what the draft makes of it. A denial
 // has reasons; without any it is allowed.
 type Rejudged struct {
-	Decisions uint64 // that the entry stands for; none but for an access, or denials summed up
-	Gap       Gap    // why they are not judged again; what follows is unset then
+	Decisions uint64    // that the entry stands for; none but for an access, or denials summed up
+	Gap       party.Gap // why they are not judged again; what follows is unset then
 	Item      exchange.Item
 	Was, Now  []exchange.Code
 }
@@ -63,11 +63,11 @@ func (d *Draft) Rejudge(index uint64) (r Rejudged, err error) {
 	case err != nil || leaf.Result != ledger.Committed: // any other was decided anew
 		return r, err
 	case e.Denied != nil:
-		return Rejudged{Decisions: e.Denied.Count, Gap: GapCounted}, nil
+		return Rejudged{Decisions: e.Denied.Count, Gap: party.GapCounted}, nil
 	case e.Access == nil:
 		return r, nil
 	case e.Access.Basis == (ledger.Basis{}):
-		return Rejudged{Decisions: 1, Gap: GapUnread}, nil
+		return Rejudged{Decisions: 1, Gap: party.GapUnread}, nil
 	}
 	body, gap, err := d.past.BodyOf(e)
 	if err != nil || gap != "" {
@@ -76,14 +76,14 @@ func (d *Draft) Rejudge(index uint64) (r Rejudged, err error) {
 	then, err := d.factsOf(leaf, e, body)
 	if err != nil {
 		d.past.Log.Warn("failed to reconstruct a decision's inputs", "entry", e.ID.String(), "err", err)
-		return Rejudged{Decisions: 1, Gap: GapFacts}, nil
+		return Rejudged{Decisions: 1, Gap: party.GapFacts}, nil
 	}
 	was, denied := policy.Decide(then), e.Access.Outcome == exchange.Refused
 	switch {
 	case denied && was.Allow:
-		return Rejudged{Decisions: 1, Gap: GapWithheld}, nil
+		return Rejudged{Decisions: 1, Gap: party.GapWithheld}, nil
 	case denied == was.Allow || !slices.Equal(policy.Codes(was.Reasons), policy.Codes(body.Reasons)):
-		return Rejudged{Decisions: 1, Gap: GapFacts}, nil
+		return Rejudged{Decisions: 1, Gap: party.GapFacts}, nil
 	}
 	now, err := d.decide(then, e.Access)
 	return Rejudged{Decisions: 1, Item: then.Item, Was: policy.Codes(was.Reasons), Now: policy.Codes(now.Reasons)}, err

@@ -47,7 +47,7 @@ func (w *world) rejudged(d *Draft) (list []string) {
 		switch {
 		case r.Decisions == 0:
 			continue
-		case r.Gap == GapCounted:
+		case r.Gap == party.GapCounted:
 			list = append(list, fmt.Sprint(r.Decisions, " ", r.Gap))
 		case r.Gap != "":
 			list = append(list, string(r.Gap))
@@ -116,14 +116,14 @@ func TestNotRejudged(t *testing.T) {
 	bodies := func(w *world) []map[string][]byte {
 		return []map[string][]byte{w.sites[holder].store.rows[store.KindBody], w.sites[asker].store.rows[store.KindBody]}
 	}
-	for want, do := range map[Gap]func(w *world, key string){
-		GapErased: func(w *world, key string) { w.erase(holder, ledger.ID([]byte(key)[:16])) },
-		GapAbsent: func(w *world, key string) {
+	for want, do := range map[party.Gap]func(w *world, key string){
+		party.GapErased: func(w *world, key string) { w.erase(holder, ledger.ID([]byte(key)[:16])) },
+		party.GapAbsent: func(w *world, key string) {
 			for _, rows := range bodies(w) {
 				delete(rows, key)
 			}
 		},
-		GapAltered: func(w *world, key string) {
+		party.GapAltered: func(w *world, key string) {
 			for _, rows := range bodies(w) {
 				rows[key][len(rows[key])/2] ^= 1
 			}

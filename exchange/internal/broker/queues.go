@@ -55,12 +55,9 @@ func newQueues(db *records.DB, t tables, clock func() time.Time) queues {
 	}
 }
 
-// QueueStats is a snapshot of one durable queue: its Name, Depth, Age and Failures.
-type QueueStats = jobs.Stats
-
 // QueueStats returns a snapshot of every durable queue as of its latest run. It does not read the store.
-func (b *Broker) QueueStats() []QueueStats {
+func (b *Broker) QueueStats() []jobs.Stats {
 	q := b.queues
-	return []QueueStats{q.acks.Stats(), q.summaries.Stats(), q.disposals.Stats(), q.tasks.Stats(),
+	return []jobs.Stats{q.acks.Stats(), q.summaries.Stats(), q.disposals.Stats(), q.tasks.Stats(),
 		b.corrections.QueueStats(), b.licences.QueueStats()}
 }

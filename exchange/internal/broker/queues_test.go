@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/jobs"
 )
 
 func TestQueueStatsShowABacklog(t *testing.T) {
@@ -18,7 +19,7 @@ func TestQueueStatsShowABacklog(t *testing.T) {
 			t.Fatal("acknowledged without a quorum")
 		}
 		w.advance(time.Minute)
-		want := []QueueStats{{Name: "ack", Depth: 1, Age: time.Minute, Failures: 1},
+		want := []jobs.Stats{{Name: "ack", Depth: 1, Age: time.Minute, Failures: 1},
 			{Name: "denials"}, {Name: "disposed"}, {Name: "taskdue"}, {Name: "unsaid"}, {Name: "unsettled"}}
 		if got := b.QueueStats(); !slices.Equal(got, want) {
 			t.Errorf("got %+v, want %+v", got, want)

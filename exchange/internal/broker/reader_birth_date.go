@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/material"
 	"xinqiao/exchange/internal/core/normalize"
 	"xinqiao/exchange/internal/core/party"
@@ -74,7 +75,7 @@ func (q *sourceQuery) noteBirthDate(row material.Row) {
 
 // birthDateAccount counts the wrong birth dates that a department has stated for a subject. It is nil for a citizen
 // number, which contains the date.
-func birthDateAccount(b *Broker, q request, f policy.Facts) (*account, error) {
+func birthDateAccount(b *Broker, q grounds.Request, f policy.Facts) (*account, error) {
 	if q.Subject.Document == "" || f.Baseline == nil {
 		return nil, nil
 	}

@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/material"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/supply/lookup"
@@ -109,7 +110,7 @@ func (c content) findings() (rows [][]material.Finding) {
 
 // accounts returns the quotas of a person's own request. Only the pairs that are not confirmed count: for the actor,
 // and for the subject. In the portal the latter is per actor too, so that strangers cannot lock a parent out.
-func (o OwnRequests) accounts(q request, in inputs) (a accounts, err error) {
+func (o OwnRequests) accounts(q grounds.Request, in inputs) (a accounts, err error) {
 	if !in.Facts.Own.Relationship {
 		a.birthDates, err = birthDateAccount(o.b, q, in.Facts)
 		return a, err
@@ -155,7 +156,7 @@ func (o OwnRequests) StillRelated(ctx context.Context, ref exchange.Relationship
 }
 
 // confirmedRequest returns the request of an allowed access, or the zero request if there is none or it was erased.
-func (o OwnRequests) confirmedRequest(ref exchange.RelationshipRef) (none request, _ error) {
+func (o OwnRequests) confirmedRequest(ref exchange.RelationshipRef) (none grounds.Request, _ error) {
 	p := o.b.party
 	if _, committed, err := p.EntryStatus(ref.Entry); err != nil || !committed {
 		return none, err

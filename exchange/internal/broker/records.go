@@ -39,6 +39,6 @@ func newTables(db *records.DB) tables {
 }
 
 // unsetAnswer returns the changes that delete a stored response in both its forms.
-func (t tables) unsetAnswer(request ledger.ID) []Change {
-	return []Change{t.answers.Unset(request[:]), t.signed.Unset(request[:])}
+func (t tables) unsetAnswer(request ledger.ID) []records.Change {
+	return []records.Change{t.answers.Unset(request[:]), t.signed.Unset(request[:])}
 }

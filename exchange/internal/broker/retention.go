@@ -55,9 +55,9 @@ func (r *retention) eventTimers(key []byte, until time.Time) []records.Timer {
 
 // start returns the changes that note until when the requester may keep a response. Both parties note it, without
 // encryption. A holder that does not say how long gives no time at all.
-func (r *retention) start(e ledger.Entry, retain string) []Change {
+func (r *retention) start(e ledger.Entry, retain string) []records.Change {
 	key, until := party.BodyKey(e.Author, e.ID), party.AddPeriod(party.FromMillis(e.Origin), retain)
-	changes := []Change{r.retained.Set(key, until), r.late.Set(r.lateTimers(key, until)[0])}
+	changes := []records.Change{r.retained.Set(key, until), r.late.Set(r.lateTimers(key, until)[0])}
 	for _, t := range r.eventTimers(key, until) {
 		changes = append(changes, r.announce.Set(t))
 	}
@@ -65,7 +65,7 @@ func (r *retention) start(e ledger.Entry, retain string) []Change {
 }
 
 // end stops following the responses with these keys, in one transaction with the changes.
-func (r *retention) end(keys [][]byte, changes ...Change) error {
+func (r *retention) end(keys [][]byte, changes ...records.Change) error {
 	defer r.party.DB.Lock(retentionLock)()
 	for _, key := range keys {
 		if until, found, err := r.retained.Get(key); found && err == nil { // otherwise its timers expire by themselves
@@ -86,7 +86,7 @@ func (r *retention) count(ctx context.Context) (own, others int, err error) {
 	return own, others, errors.Join(errFire, errOwn, err)
 }
 
-func (r *retention) markLate(t records.Timer) ([]Change, error) {
+func (r *retention) markLate(t records.Timer) ([]records.Change, error) {
 	if _, found, err := r.retained.Get(t.Key); err != nil || !found || len(t.Key) <= len(ledger.ID{}) {
 		return nil, err
 	}
@@ -94,13 +94,13 @@ func (r *retention) markLate(t records.Timer) ([]Change, error) {
 	switch {
 	case errors.Is(err, ledger.ErrNotFound): // prepared and never recorded, unless this node's ledger is behind
 		t.At = r.party.Clock().Add(disposeWithin)
-		return []Change{r.late.Set(t)}, nil
+		return []records.Change{r.late.Set(t)}, nil
 	case err != nil:
 		return nil, err
 	case leaf.Result != ledger.Committed: // never released
-		return []Change{r.retained.Unset(t.Key)}, nil
+		return []records.Change{r.retained.Unset(t.Key)}, nil
 	case r.received(t.Key):
-		return []Change{r.overdue.Set(t.Key, struct{}{})}, nil
+		return []records.Change{r.overdue.Set(t.Key, struct{}{})}, nil
 	}
-	return []Change{r.uncertified.Set(t.Key, struct{}{})}, nil
+	return []records.Change{r.uncertified.Set(t.Key, struct{}{})}, nil
 }

@@ -34,7 +34,7 @@ type responseTerms struct {
 
 // release passes a response through the ledger's gate. If terms is nil, any replaced fact denies the release.
 func (r revalidator) release(ctx context.Context, receipt ledger.Receipt, gate ledger.Gate, response gm.Digest,
-	q request, terms *responseTerms) error {
+	q grounds.Request, terms *responseTerms) error {
 	if err := r.checkNotSuspended(ctx, receipt.Index(), q); err != nil {
 		return err
 	}
@@ -52,7 +52,7 @@ func (r revalidator) release(ctx context.Context, receipt ledger.Receipt, gate l
 }
 
 // current is Ledger.Current, except that it accepts replaced facts that still permit the request.
-func (r revalidator) current(ctx context.Context, a ledger.Access, q request, terms responseTerms) (
+func (r revalidator) current(ctx context.Context, a ledger.Access, q grounds.Request, terms responseTerms) (
 	slot ledger.Slot, ok bool, err error) {
 	if slot, ok = r.ledger.Current(&a); ok {
 		return slot, ok, nil
@@ -67,7 +67,7 @@ func (r revalidator) current(ctx context.Context, a ledger.Access, q request, te
 
 // revalidate calls accept with the current basis if that basis permits the response. A fact can change between the
 // evaluation and accept, so it repeats until accept succeeds or the basis stays the same.
-func (r revalidator) revalidate(ctx context.Context, q request, terms responseTerms,
+func (r revalidator) revalidate(ctx context.Context, q grounds.Request, terms responseTerms,
 	accept func(ledger.Basis) bool) error {
 	const op = "broker.revalidate"
 	signing := q.Signing(r.engine)

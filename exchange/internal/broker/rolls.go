@@ -51,7 +51,7 @@ func (r Rolls) Answered(ctx context.Context, system, id string) (exchange.Answer
 }
 
 // explain gives a refusal the reasons of a new decision. The first fact that has changed need not be the cause.
-func (r Rolls) explain(ctx context.Context, q request, refusal error) error {
+func (r Rolls) explain(ctx context.Context, q grounds.Request, refusal error) error {
 	e := *exchange.AsError(refusal)
 	e.Hint = "start a new match"
 	in, err := r.b.readInputs(ctx, q)
@@ -156,7 +156,7 @@ func (r Rolls) erase(a lifecycle.Access) error {
 }
 
 // account returns the counter of a requester's admissions for an item, with the use that q adds at a time.
-func (r Rolls) account(q request, at time.Time) (*account, error) {
+func (r Rolls) account(q grounds.Request, at time.Time) (*account, error) {
 	return r.b.account(at.Add(exchange.MatchPeriod), []gm.Digest{r.b.cfg.Engine.Sum(q.ID[:])}, "matches",
 		string(q.Requester), string(q.Item))
 }

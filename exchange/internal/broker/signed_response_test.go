@@ -22,7 +22,7 @@ func TestLargestSignedResponse(t *testing.T) {
 					{Field: "spouse_name", Value: large}}})))
 		a := must[exchange.Answer](t)(w.askWith("k", question(w.consent(1))))
 		got := must[SignedResponse](t)(SignedResponsesOf(w.sites[asker].broker).Get(t.Context(), "counter", a.ID))
-		var r response
+		var r grounds.Response
 		must[grounds.Signed](t)(grounds.ReadSigned(got.Signed, &r))
 		if got.Answer.Fields[1].Value != large || r.Presentation.Disclosed[1].Value != large {
 			t.Error("the value is not stored whole")

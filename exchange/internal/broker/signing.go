@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/grounds"
 )
 
 // attachSignatures puts people's signatures beside their names. One that the holder would
@@ -14,7 +15,7 @@ import (
 //
 // A case has checked the signatures of a batch when it took them. One that has since expired is left out, so that a
 // delayed request still succeeds unless a rule demands signatures.
-func (b *Broker) attachSignatures(r *request, list []exchange.Signature, batch *exchange.BatchProof) error {
+func (b *Broker) attachSignatures(r *grounds.Request, list []exchange.Signature, batch *exchange.BatchProof) error {
 	r.Batch = batch
 	for i, s := range list {
 		for _, p := range r.People() {
@@ -33,7 +34,7 @@ func (b *Broker) attachSignatures(r *request, list []exchange.Signature, batch *
 			}
 		}
 	}
-	if !slices.ContainsFunc(r.People(), (*operatorProof).Signs) {
+	if !slices.ContainsFunc(r.People(), (*grounds.OperatorProof).Signs) {
 		r.Batch = nil
 	}
 	return nil

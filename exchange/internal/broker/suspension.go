@@ -14,7 +14,7 @@ import (
 // access has been suspended since. Like a withdrawal, that is final: lifting the suspension brings no response back.
 //
 // The ledger's gate does not see a suspension, because it follows from reviews and deadlines and replaces no fact.
-func (r revalidator) checkNotSuspended(ctx context.Context, index uint64, q request) error {
+func (r revalidator) checkNotSuspended(ctx context.Context, index uint64, q grounds.Request) error {
 	if q.Authority == nil {
 		return nil
 	}

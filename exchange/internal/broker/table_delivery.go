@@ -18,7 +18,7 @@ import (
 
 // takeTable puts a delivered table into the answer, if its manifest matches the request. The caller verifies the
 // signature of the annotation that has the manifest.
-func (a *answerRecord) takeTable(q request, r response) error {
+func (a *answerRecord) takeTable(q grounds.Request, r grounds.Response) error {
 	file, ok := exchange.ParsePart(r.Table)
 	if !ok || file.Type != exchange.TableType || !q.Subject.Kind.IsGroup() || len(r.Annotations) != 1 {
 		return errors.New("the table's file is malformed or was not requested")
@@ -32,7 +32,7 @@ func (a *answerRecord) takeTable(q request, r response) error {
 }
 
 // answersRequest reports whether a table is the requested one. The counts of a match must add up to its roll.
-func answersRequest(m exchange.Manifest, file exchange.Part, q request) bool {
+func answersRequest(m exchange.Manifest, file exchange.Part, q grounds.Request) bool {
 	if people := q.Subject.RollSize(); people > 0 {
 		const rowSize = 32 // bytes, at most
 		return slices.Equal(m.Columns, match.ResultColumns()) && m.Rows >= 0 && m.Rows <= people &&

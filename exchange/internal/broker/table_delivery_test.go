@@ -9,6 +9,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/profile"
@@ -38,7 +39,7 @@ func TestHolderDeniesAnotherArea(t *testing.T) {
 
 func TestRequesterComparesTheManifest(t *testing.T) {
 	t.Parallel()
-	q := request{Subject: exchange.Subject{Kind: exchange.Area, ID: "990100"},
+	q := grounds.Request{Subject: exchange.Subject{Kind: exchange.Area, ID: "990100"},
 		Views: []exchange.View{{Field: "division", Mode: exchange.Value}}}
 	hash := strings.Repeat("ab", 32)
 	file := exchange.Part{Hash: hash, Pieces: hash, Size: 1, Type: exchange.TableType}
@@ -46,7 +47,7 @@ func TestRequesterComparesTheManifest(t *testing.T) {
 	take := func(m *exchange.Manifest) error {
 		text := must[[]byte](t)(json.Marshal(exchange.Annotation{Manifest: m}))
 		signed := must[[]byte](t)(party.Sign(keys, domainAnnotation, string(text)))
-		return new(answerRecord).takeTable(q, response{Table: file.String(), Annotations: [][]byte{signed}})
+		return new(answerRecord).takeTable(q, grounds.Response{Table: file.String(), Annotations: [][]byte{signed}})
 	}
 	columns := []exchange.Field{"division"}
 	if err := take(&exchange.Manifest{Area: "990100", Columns: columns}); err != nil {

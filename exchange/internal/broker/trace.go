@@ -6,6 +6,7 @@ import (
 	"log/slog"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/tracing"
 )
 
@@ -40,7 +41,7 @@ func (x *incoming) follow(ctx context.Context) context.Context {
 }
 
 // loggedID returns a request's id for the holder's log. The requester chose it, so it could contain the subject.
-func loggedID(req request) string {
+func loggedID(req grounds.Request) string {
 	id := req.ID.String()
 	if req.ID.IsZero() || tracing.Reveals(id, req.Subject) {
 		return ""

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -135,16 +136,17 @@ func TestForgedUnits(t *testing.T) {
 		w.withUnits()
 		b := w.sites[asker].broker
 		for name, test := range map[string]struct {
-			change func(*request)
+			change func(*grounds.Request)
 			code   exchange.Code
 		}{
-			"moved to another unit":        {func(r *request) { r.Operator.Unit = village }, exchange.DenyOperator},
-			"taken out of all units":       {func(r *request) { r.Operator.Unit = "" }, exchange.DenyOperator},
-			"a name that is none":          {func(r *request) { r.Operator.Unit = "a\nb" }, exchange.CodeField},
-			"approved in another unit":     {func(r *request) { p := b.party.OperatorProof(farBoss, true); r.Supervisor = &p }, exchange.DenySupervisor},
-			"approved by who was moved":    {func(r *request) { p := b.party.OperatorProof(farBoss, true); p.Unit = town; r.Supervisor = &p }, exchange.DenySupervisor},
-			"approved in the unit":         {func(r *request) { p := b.party.OperatorProof(townBoss, true); r.Supervisor = &p }, ""},
-			"approved in the bureau above": {func(r *request) { p := b.party.OperatorProof(boss, true); r.Supervisor = &p }, ""},
+			"moved to another unit": {func(r *grounds.Request) { r.Operator.Unit = village },
+				exchange.DenyOperator},
+			"taken out of all units":       {func(r *grounds.Request) { r.Operator.Unit = "" }, exchange.DenyOperator},
+			"a name that is none":          {func(r *grounds.Request) { r.Operator.Unit = "a\nb" }, exchange.CodeField},
+			"approved in another unit":     {func(r *grounds.Request) { p := b.party.OperatorProof(farBoss, true); r.Supervisor = &p }, exchange.DenySupervisor},
+			"approved by who was moved":    {func(r *grounds.Request) { p := b.party.OperatorProof(farBoss, true); p.Unit = town; r.Supervisor = &p }, exchange.DenySupervisor},
+			"approved in the unit":         {func(r *grounds.Request) { p := b.party.OperatorProof(townBoss, true); r.Supervisor = &p }, ""},
+			"approved in the bureau above": {func(r *grounds.Request) { p := b.party.OperatorProof(boss, true); r.Supervisor = &p }, ""},
 		} {
 			r := w.request(question(w.consent(5)))
 			r.Operator = b.party.OperatorProof(townsman, false)

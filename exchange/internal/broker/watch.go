@@ -8,6 +8,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/supply/watch"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -49,7 +50,7 @@ func changeKey(requester exchange.Dept, change ledger.ID) []byte {
 	return outboxKey(requester, change, gm.Digest{}, false)
 }
 
-func (s standing) Done(requester exchange.Dept, change ledger.ID) Change {
+func (s standing) Done(requester exchange.Dept, change ledger.ID) records.Change {
 	return s.b.tables.outbox.Unset(changeKey(requester, change))
 }
 
@@ -116,7 +117,8 @@ func (x *incoming) decideChange(ctx context.Context) (decision, error) {
 	if err != nil {
 		return d, err
 	}
-	if _, err := x.party.VerifyMessage(requester, x.from, grounds.DomainRequest, x.msg, &request{}, d.at); err != nil {
+	if _, err := x.party.VerifyMessage(requester, x.from, grounds.DomainRequest, x.msg, &grounds.Request{},
+		d.at); err != nil {
 		return d, denied
 	}
 	if d.inputs, err = x.readInputs(ctx, x.req); err != nil {
@@ -164,7 +166,7 @@ func (s standing) Receive(ctx context.Context, holder exchange.Dept, digest gm.D
 	if err != nil {
 		return got, err
 	}
-	got.Changes = []Change{r.keepDetail(b.party)}
+	got.Changes = []records.Change{r.keepDetail(b.party)}
 	got.Stored = func() { b.indexDetail(holder, entry.ID, detail, "") }
 	if got.Denied, got.Reasons = entry.Access.Outcome == exchange.Refused, detail.Reasons; got.Denied {
 		return got, nil

@@ -14,16 +14,6 @@ const (
 	domainPiece      = "xinqiao/piece/v1"
 )
 
-// Package grounds declares the request and the response, because the offline verifier reads them too.
-type (
-	request        = grounds.Request
-	response       = grounds.Response
-	caseProof      = grounds.CaseProof
-	operatorProof  = grounds.OperatorProof
-	authorityProof = grounds.AuthorityProof
-	signed         = grounds.Signed
-)
-
 // reply is what travels back: exactly one of Sealed and Denial, and the sealed
 // body of the entry.
 type reply struct {
@@ -39,7 +29,7 @@ func sealContext(request gm.Digest, entry ledger.ID) []byte {
 }
 
 // fitsRequest reports whether exactly a roll or a relationship is admitted, and a match gets its result, unless denied.
-func fitsRequest(r response, q request) bool {
+func fitsRequest(r grounds.Response, q grounds.Request) bool {
 	admits := q.IsAdmission() || q.OwnRequest().AsksRelationship()
 	return r.Outcome == exchange.Refused || r.Admitted == admits && (q.Admission == nil || r.Table != "")
 }

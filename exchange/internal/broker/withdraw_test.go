@@ -147,7 +147,7 @@ func TestBasisChanges(t *testing.T) {
 	t.Parallel()
 	c := newCast(t)
 	caseKey := func(w *world) string {
-		r := request{Holder: holder, Subject: wife(), Case: caseProof{Case: testCase}}
+		r := grounds.Request{Holder: holder, Subject: wife(), Case: grounds.CaseProof{Case: testCase}}
 		if err := w.sites[asker].broker.consents.AttachCase(&r); err != nil || r.Case.Key == "" {
 			w.t.Fatal("no case", err)
 		}
@@ -204,7 +204,7 @@ func TestBasisChanges(t *testing.T) {
 					}
 					// What it rested on can be told afterwards; without a baseline no rule can be read.
 					again := w.rejudged(draft)
-					if last := again[len(again)-1]; test.code != exchange.DenyUndetermined && (last == string(GapFacts) || last == string(GapUnread)) {
+					if last := again[len(again)-1]; test.code != exchange.DenyUndetermined && (last == string(party.GapFacts) || last == string(party.GapUnread)) {
 						t.Errorf("judged again: %v", again)
 					}
 				})
@@ -371,7 +371,7 @@ func TestExpiredKey(t *testing.T) {
 			t.Fatal(err)
 		}
 		w.ask = func(ctx context.Context, from, to exchange.Dept, msg []byte) ([]byte, error) {
-			if r := must[request](t)(party.ReadUnverified(msg)); w.now().Add(grounds.ClockSkew).After(party.FromMillis(r.Expires)) {
+			if r := must[grounds.Request](t)(party.ReadUnverified(msg)); w.now().Add(grounds.ClockSkew).After(party.FromMillis(r.Expires)) {
 				t.Error("a request is sent that would expire on its way")
 			}
 			return honest(ctx, from, to, msg)

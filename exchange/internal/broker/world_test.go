@@ -16,6 +16,8 @@ import (
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
 	"xinqiao/policy"
@@ -283,9 +285,9 @@ func (s *site) signers(cert gm.Digest) (ledger.SigningKey, bool) {
 	return ledger.SigningKey{}, false
 }
 
-func (s *site) openers() (list []Opener) {
+func (s *site) openers() (list []party.Opener) {
 	for _, m := range s.generations() {
-		list = append(list, Opener{ID: s.w.engine.Sum(m.enc), Unwrapper: m.keys})
+		list = append(list, party.Opener{ID: s.w.engine.Sum(m.enc), Unwrapper: m.keys})
 	}
 	return list
 }
@@ -527,7 +529,7 @@ func (w *world) shipped(name string) []byte {
 
 // form is the wife's consent towards the holder.
 func (w *world) form(reads uint32) exchange.ConsentForm {
-	shown := must[ConsentNotice](w.t)(ReadConsentNotice(w.engine, w.shipped("consent")))
+	shown := must[notice.ConsentNotice](w.t)(notice.ReadConsentNotice(w.engine, w.shipped("consent")))
 	return exchange.ConsentForm{Covered: exchange.Covered{Provider: holder, Subject: wife(), Matter: testMatter, Case: testCase, Purposes: []exchange.Purpose{purpose},
 		Views:    []exchange.ItemView{{Item: marriage, View: value("marital_status")}, {Item: marriage, View: value("spouse_name")}},
 		NotAfter: w.now().Add(72 * time.Hour), MaxReads: reads}, Channel: "window", Officers: []exchange.Operator{handler, boss},

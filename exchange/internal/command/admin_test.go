@@ -12,8 +12,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -163,7 +163,7 @@ func (h *handmade) operators(t *testing.T) {
 // who has left, nor lets in who was never applied for.
 func (h *handmade) olderAdministrators(t *testing.T, before []byte) {
 	t.Helper()
-	old, err := node.ReadStanding(before)
+	old, err := governance.ReadStanding(before)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -172,30 +172,30 @@ func (h *handmade) olderAdministrators(t *testing.T, before []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	lie := func(change func(s *node.Standing, m *node.StandingMember)) []string {
-		s, err := node.ReadStanding(now)
+	lie := func(change func(s *governance.Standing, m *governance.StandingMember)) []string {
+		s, err := governance.ReadStanding(now)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for i := range s.Members {
-			if s.Members[i].Department == demo.Minzheng {
+			if s.Members[i].Department == demodata.Minzheng {
 				change(&s, &s.Members[i])
 			}
 		}
 		writeFile(t, filepath.Join(h.dir, "lie.json"), string(mustJSON(t, s)))
 		return []string{"member", "set", "minzheng", "--name", "other", "--standing", "lie.json", "--keyring", "authority/keys.xq", "--out", "order.xq"}
 	}
-	rolledBack := func(s *node.Standing, m *node.StandingMember) {
+	rolledBack := func(s *governance.Standing, m *governance.StandingMember) {
 		version := m.Version
-		*m, s.Signed = old.Member(demo.Minzheng), old.Signed
+		*m, s.Signed = old.Member(demodata.Minzheng), old.Signed
 		m.Version = version
 	}
 	h.run(lie(rolledBack)...)
 	if out, err := h.try("member", "submit", "--config", "minzheng/node.yaml", "order.xq"); err == nil {
 		t.Errorf("the administrators of before are back: %s", out)
 	}
-	h.refused(cli.ExitFailed, append(lie(func(_ *node.Standing, m *node.StandingMember) { m.Active = false }), "--administrators", "new.yaml")...)
-	if m := h.standing().Member(demo.Minzheng); m.Name == "other" || !slices.ContainsFunc(m.Administrators, func(a exchange.Administrator) bool { return a.ID == "owner-2" }) {
+	h.refused(cli.ExitFailed, append(lie(func(_ *governance.Standing, m *governance.StandingMember) { m.Active = false }), "--administrators", "new.yaml")...)
+	if m := h.standing().Member(demodata.Minzheng); m.Name == "other" || !slices.ContainsFunc(m.Administrators, func(a exchange.Administrator) bool { return a.ID == "owner-2" }) {
 		t.Errorf("the membership is now %+v", m)
 	}
 }

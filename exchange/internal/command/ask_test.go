@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange/internal/command/internal/askbatch"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -92,14 +93,14 @@ func asksATable(t *testing.T, c nodetest.Processes) {
 	}
 	writeFile(t, in("people.csv"), "\ufeff身份证号,办件,姓名\n"+demo.Wife().ID+",ZJ-T-1,\n"+demo.Unmarried().ID+",ZJ-T-2,\n"+
 		demo.Widow().ID+",ZJ-T-3,\"别人\"\"\"\n,ZJ-T-4,\n")
-	run := commandsOf(t, c, demo.Zhujian)
+	run := commandsOf(t, c, demodata.Zhujian)
 	ask := []string{"ask", "--idempotency-key", "a-table", in("question.json"), "--table", in("people.csv"), "--duty", in("duty.json")}
 	first := run(cli.ExitFailed, ask...)
 	if got := outcomesOf(t, first); got != "[allowed no_record denied failed]" || !strings.Contains(first, string(exchange.DenyIdentity)) {
 		t.Errorf("outcomes %s: %s", got, first)
 	}
-	before := len(access(t, c.Client(demo.Zhujian), exchange.Allowed))
-	if again := run(cli.ExitFailed, ask...); outcomesOf(t, again) != outcomesOf(t, first) || len(access(t, c.Client(demo.Zhujian), exchange.Allowed)) != before {
+	before := len(access(t, c.Client(demodata.Zhujian), exchange.Allowed))
+	if again := run(cli.ExitFailed, ask...); outcomesOf(t, again) != outcomesOf(t, first) || len(access(t, c.Client(demodata.Zhujian), exchange.Allowed)) != before {
 		t.Errorf("asked again: %s", again)
 	}
 }
@@ -112,14 +113,14 @@ func asksAFile(t *testing.T, c nodetest.Processes) {
 	denied.Authority = ""
 	file := filepath.Join(t.TempDir(), "questions")
 	writeFile(t, file, "\ufeff"+questionJSON(t, q)+"\n"+questionJSON(t, denied)+questionJSON(t, subsidy(t, c, 8))+`{"holder":"nobody"}`)
-	run := commandsOf(t, c, demo.Renshe)
-	before := len(access(t, c.Client(demo.Renshe), exchange.Allowed))
+	run := commandsOf(t, c, demodata.Renshe)
+	before := len(access(t, c.Client(demodata.Renshe), exchange.Allowed))
 	first := run(cli.ExitFailed, "ask", "--idempotency-key", "a-file-of-four", file)
 	if got := outcomesOf(t, first); got != "[allowed denied allowed failed]" {
 		t.Errorf("outcomes %s: %s", got, first)
 	}
-	if again := run(cli.ExitFailed, "ask", "--idempotency-key", "a-file-of-four", file); again == "" || len(access(t, c.Client(demo.Renshe), exchange.Allowed)) != before+2 {
-		t.Errorf("asked again, there are %d accesses, want %d", len(access(t, c.Client(demo.Renshe), exchange.Allowed)), before+2)
+	if again := run(cli.ExitFailed, "ask", "--idempotency-key", "a-file-of-four", file); again == "" || len(access(t, c.Client(demodata.Renshe), exchange.Allowed)) != before+2 {
+		t.Errorf("asked again, there are %d accesses, want %d", len(access(t, c.Client(demodata.Renshe), exchange.Allowed)), before+2)
 	}
 	answers, evidence := filepath.Join(t.TempDir(), "answers"), filepath.Join(t.TempDir(), "evidence.zip")
 	writeFile(t, answers, first)

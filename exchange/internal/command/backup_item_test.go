@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -29,30 +29,30 @@ func TestBackupOfAddedItem(t *testing.T) {
 	h := foundByHand(t)
 	h.shareWorkbook()
 	h.askWorkbook("before")
-	if at := h.status(demo.Minzheng).LastBackup; at != nil {
+	if at := h.status(demodata.Minzheng).LastBackup; at != nil {
 		t.Errorf("last backup of a new node: %v", at)
 	}
 	running := h.timerRotates()
 	h.faultyVaultKeepsBackups()
 	h.failedBackupsChangeNothing()
 
-	h.kill(demo.Minzheng)
+	h.kill(demodata.Minzheng)
 	h.remove("minzheng/data/last-backup")
 	began := time.Now().Truncate(time.Second)
 	h.run("backup", "--config", holderConfig, "--dir", "offline")
-	h.serve(demo.Minzheng)
-	h.ready(demo.Minzheng)
-	at := h.status(demo.Minzheng).LastBackup
+	h.serve(demodata.Minzheng)
+	h.ready(demodata.Minzheng)
+	at := h.status(demodata.Minzheng).LastBackup
 	if at == nil || at.Before(began) {
 		t.Fatalf("last backup after an offline one at %v: %v", began, at)
 	}
-	metrics, err := h.get(demo.Minzheng, "/metrics")
+	metrics, err := h.get(demodata.Minzheng, "/metrics")
 	want := fmt.Sprintf("\nxinqiao_backup_last_success_timestamp_seconds %g\n", float64(at.Unix()))
 	if !strings.Contains(metrics, want) {
 		t.Errorf("the metrics lack %q (%v)", want, err)
 	}
 
-	h.kill(demo.Minzheng)
+	h.kill(demodata.Minzheng)
 	exports, saved := filepath.Join(h.dir, "minzheng/exports"), filepath.Join(h.dir, "saved")
 	if err := os.Rename(exports, saved); err != nil {
 		t.Fatal(err)
@@ -65,8 +65,8 @@ func TestBackupOfAddedItem(t *testing.T) {
 			t.Fatalf("restore %s: want the workbook and its hash among the missing files: %v\n%s", backup, err, out)
 		}
 	}
-	h.serve(demo.Minzheng) // it must start without them
-	h.ready(demo.Minzheng)
+	h.serve(demodata.Minzheng) // it must start without them
+	h.ready(demodata.Minzheng)
 	for _, path := range restored.MissingExports {
 		content, err := os.ReadFile(filepath.Join(saved, filepath.Base(path)))
 		if err != nil {
@@ -100,9 +100,9 @@ func (h *handmade) shareWorkbook() {
 	writeFile(h.t, filepath.Join(h.dir, "wanted.yaml"), `{provider: minzheng, item: civil/marriages,
   views: ["marital_status:value"], purposes: [housing-eligibility], scenario: 资格核定, basis: 政务数据共享条例 第二十条,
   from: "2026-01-01T00:00:00Z", to: "2126-01-01T00:00:00Z"}`)
-	id := h.share(demo.Gongan, "request", "wanted.yaml", "--document", "公函1号").ID
-	h.share(demo.Minzheng, "agree", id, "--document", "民函2号")
-	h.share(demo.Minzheng, "provide", id)
+	id := h.share(demodata.Gongan, "request", "wanted.yaml", "--document", "公函1号").ID
+	h.share(demodata.Minzheng, "agree", id, "--document", "民函2号")
+	h.share(demodata.Minzheng, "provide", id)
 }
 
 // askWorkbook has gongan request a value from the workbook, under a new consent.
@@ -164,7 +164,7 @@ func (h *handmade) timerRotates() string {
 
 // faultyVaultKeepsBackups rotates backups while a record is damaged.
 func (h *handmade) faultyVaultKeepsBackups() {
-	cfg, err := node.Load(filepath.Join(h.dir, holderConfig))
+	cfg, err := host.Load(filepath.Join(h.dir, holderConfig))
 	if err != nil {
 		h.t.Fatal(err)
 	}
@@ -192,7 +192,8 @@ func (h *handmade) failedBackupsChangeNothing() {
 		if err == nil || !strings.Contains(err.Error(), cause) || strings.Contains(err.Error(), "EOF") {
 			h.t.Errorf("got %v, want %q", err, cause)
 		}
-		if got, at := h.files("backups/*"), h.status(demo.Minzheng).LastBackup; !slices.Equal(got, files) || at != nil {
+		if got, at := h.files("backups/*"), h.status(demodata.Minzheng).LastBackup; !slices.Equal(got, files) ||
+			at != nil {
 			h.t.Errorf("after %q: last backup %v, files %q", cause, at, got)
 		}
 	}

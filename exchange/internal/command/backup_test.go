@@ -18,7 +18,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -65,16 +65,16 @@ func TestBackup(t *testing.T) {
 	p := &people{t, c, t.TempDir()}
 	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Second)
 	defer cancel()
-	config := p.config(demo.Gongan)
+	config := p.config(demodata.Gongan)
 	stopped := asks(ctx, t, c, subsidy(t, c, 1))
-	wait.Until(t, "exchanges are running", func() bool { return len(access(t, c.Client(demo.Gongan), exchange.Allowed)) > 1 })
+	wait.Until(t, "exchanges are running", func() bool { return len(access(t, c.Client(demodata.Gongan), exchange.Allowed)) > 1 })
 	p.must("backup", "--config", config, "--out", "gongan.xqb", "-o", "json")
-	p.must("backup", "--config", p.config(demo.Minzheng), "--out", "minzheng.xqb")
+	p.must("backup", "--config", p.config(demodata.Minzheng), "--out", "minzheng.xqb")
 	after := stopped()
 	if after.Outcome != exchange.Allowed {
 		t.Fatal("nothing was answered meanwhile")
 	}
-	if _, err := rowAt(t, c, demo.Gongan, after.Receipt.Index); err != nil {
+	if _, err := rowAt(t, c, demodata.Gongan, after.Receipt.Index); err != nil {
 		t.Fatal(err)
 	}
 	if _, code := p.run("restore", "--config", config, "--in", "gongan.xqb"); code != cli.ExitFailed {
@@ -94,18 +94,18 @@ func TestBackup(t *testing.T) {
 		t.Errorf("tried while the node runs: %s", said)
 	}
 	assessed("【符合】8.1.4.9 a)")
-	if left, err := filepath.Glob(filepath.Join(filepath.Dir(p.data(demo.Gongan)), "tried-*")); err != nil || len(left) > 0 {
+	if left, err := filepath.Glob(filepath.Join(filepath.Dir(p.data(demodata.Gongan)), "tried-*")); err != nil || len(left) > 0 {
 		t.Errorf("a drill leaves %v, %v", left, err)
 	}
-	if err := c.Kill(ctx, demo.Gongan); err != nil {
+	if err := c.Kill(ctx, demodata.Gongan); err != nil {
 		t.Fatal(err)
 	}
 	if _, code := p.run("restore", "--config", config, "--in", "gongan.xqb"); code != cli.ExitFailed {
 		t.Errorf("over a ledger: exit code %d", code)
 	}
 	p.must("backup", "--config", config, "--out", "stopped.xqb")
-	p.lose(demo.Gongan)
-	p.refusedBackups(demo.Gongan)
+	p.lose(demodata.Gongan)
+	p.refusedBackups(demodata.Gongan)
 
 	for _, point := range []string{"restore-begun", "restore-written", "restore-raft"} {
 		cmd := exec.CommandContext(ctx, bin(t, "xinqiao"), "restore", "--config", config, "--in", filepath.Join(p.d, "gongan.xqb"))
@@ -113,29 +113,29 @@ func TestBackup(t *testing.T) {
 		if err := cmd.Run(); err == nil {
 			t.Errorf("it never comes to %s", point)
 		}
-		if err := c.Start(demo.Gongan); err != nil {
+		if err := c.Start(demodata.Gongan); err != nil {
 			t.Fatal(err)
 		}
-		if err := c.Wait(ctx, demo.Gongan); err != nil {
+		if err := c.Wait(ctx, demodata.Gongan); err != nil {
 			t.Errorf("a node starts in half a directory, after %s: %v", point, err)
 		}
 	}
 	p.must("restore", "--config", config, "--in", "gongan.xqb", "--verify", "-o", "json")
-	if err := c.Start(demo.Gongan); err != nil {
+	if err := c.Start(demodata.Gongan); err != nil {
 		t.Fatal(err)
 	}
 	c.Ready(t)
-	if row, err := rowAt(t, c, demo.Gongan, after.Receipt.Index); err != nil || row.Entry != after.Receipt.Entry {
+	if row, err := rowAt(t, c, demodata.Gongan, after.Receipt.Index); err != nil || row.Entry != after.Receipt.Entry {
 		t.Errorf("what came after the backup is %+v, %v", row, err)
 	}
-	p.votesAgain(ctx, demo.Gongan)
-	if err := c.Kill(ctx, demo.Minzheng); err != nil { // now its vote is needed
+	p.votesAgain(ctx, demodata.Gongan)
+	if err := c.Kill(ctx, demodata.Minzheng); err != nil { // now its vote is needed
 		t.Fatal(err)
 	}
 	p.proven(after.Receipt.Index, askUntil(ctx, t, c, "question-after", subsidy(t, c, 2)).Receipt.Index)
-	stop(t, c, demo.Gongan)
+	stop(t, c, demodata.Gongan)
 	p.must("ledger", "scrub", "--config", config)
-	p.lose(demo.Gongan)
+	p.lose(demodata.Gongan)
 	p.must("restore", "--config", config, "--in", "stopped.xqb", "--verify")
 }
 
@@ -170,7 +170,7 @@ func (p *people) refusedBackups(dept exchange.Dept) {
 	if _, code := p.run("restore", "--config", p.config(dept), "--in", "minzheng.xqb"); code != cli.ExitFailed {
 		t.Errorf("another department's, which this keyring does not open: exit code %d", code)
 	}
-	dir := filepath.Dir(p.config(demo.Minzheng))
+	dir := filepath.Dir(p.config(demodata.Minzheng))
 	if _, code := p.run("restore", "--config", p.config(dept), "--in", "minzheng.xqb", "--keyring", filepath.Join(dir, "keys.xq"),
 		"--passphrase-file", filepath.Join(dir, "passphrase")); code != cli.ExitDenied {
 		t.Errorf("another department's, with its keyring: exit code %d", code)
@@ -181,15 +181,15 @@ func (p *people) refusedBackups(dept exchange.Dept) {
 func (p *people) headOver(ctx context.Context, index uint64) string {
 	t := p.t
 	t.Helper()
-	p.c.Sync(t, demo.Zhujian)
+	p.c.Sync(t, demodata.Zhujian)
 	wait.Until(t, "the entry is cosigned", func() bool {
-		row, err := p.c.Client(demo.Zhujian).Row(ctx, index)
+		row, err := p.c.Client(demodata.Zhujian).Row(ctx, index)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return row.Cosigned
 	})
-	note, err := p.c.Client(demo.Zhujian).Checkpoint(ctx)
+	note, err := p.c.Client(demodata.Zhujian).Checkpoint(ctx)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -209,7 +209,7 @@ func TestRestoreLostExchange(t *testing.T) {
 	defer cancel()
 	p.must("sm", "keygen", "--out", "offline.key", "--pub", "offline.pub")
 	before := askUntil(ctx, t, c, "question-before", subsidy(t, c, 1))
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
 		if _, err := rowAt(t, c, dept, before.Receipt.Index); err != nil {
 			t.Fatal(err)
 		}
@@ -217,44 +217,44 @@ func TestRestoreLostExchange(t *testing.T) {
 	var acks []exchange.LedgerRow // the last entry to come: neither backup is to be newer than the other
 	wait.Until(t, "the response is acknowledged", func() bool {
 		var err error
-		if acks, _, err = c.Client(demo.Zhujian).Search(ctx, exchange.LedgerQuery{Kind: "ack"}); err != nil {
+		if acks, _, err = c.Client(demodata.Zhujian).Search(ctx, exchange.LedgerQuery{Kind: "ack"}); err != nil {
 			t.Fatal(err)
 		}
 		return len(acks) > 0
 	})
 	head := p.headOver(ctx, acks[0].Index)
-	p.must("backup", "--config", p.config(demo.Minzheng), "--out", "minzheng.xqb", "--to", "offline.pub")
-	p.must("backup", "--config", p.config(demo.Zhujian), "--out", "zhujian.xqb")
+	p.must("backup", "--config", p.config(demodata.Minzheng), "--out", "minzheng.xqb", "--to", "offline.pub")
+	p.must("backup", "--config", p.config(demodata.Zhujian), "--out", "zhujian.xqb")
 	for _, s := range c.Sites {
 		if err := c.Kill(ctx, s.Dept); err != nil {
 			t.Fatal(err)
 		}
 		p.lose(s.Dept)
 	}
-	config := p.config(demo.Zhujian)
+	config := p.config(demodata.Zhujian)
 	p.must("restore", "--config", config, "--in", "zhujian.xqb", "--verify")
 	begin := func() {
-		if err := c.Start(demo.Zhujian); err != nil {
+		if err := c.Start(demodata.Zhujian); err != nil {
 			t.Fatal(err)
 		}
 		wait.Until(t, "the node listens", func() bool {
-			status, _, _ := c.Get(ctx, demo.Zhujian, "/livez")
+			status, _, _ := c.Get(ctx, demodata.Zhujian, "/livez")
 			return status == http.StatusOK
 		})
 	}
 	begin()
-	if _, err := c.Client(demo.Zhujian).Once().Catalogue(ctx, ""); err == nil ||
+	if _, err := c.Client(demodata.Zhujian).Once().Catalogue(ctx, ""); err == nil ||
 		exchange.AsError(err).Code != exchange.CodeRestored {
 		t.Errorf("before the node has reconciled: %v", err)
 	}
-	standing := p.standing(demo.Zhujian, true)
+	standing := p.standing(demodata.Zhujian, true)
 	if _, code := p.sign("member", "recover", "--standing", standing, "--lost", "minzheng", "--lost", "gongan", "--reason", "机房失火", "--out", "recovery.xq"); code != 0 {
 		t.Fatalf("member recover exits with %d", code)
 	}
-	stop(t, c, demo.Zhujian)
+	stop(t, c, demodata.Zhujian)
 	p.must("recover", "--config", config, "recovery.xq")
 	begin() // before the others: they come back empty, and are told at their start what they have forgotten
-	for _, dept := range []exchange.Dept{demo.Weijian, demo.Renshe, demo.Shuiwu} {
+	for _, dept := range []exchange.Dept{demodata.Weijian, demodata.Renshe, demodata.Shuiwu} {
 		p.must("rejoin", "--config", p.config(dept))
 		if err := c.Start(dept); err != nil {
 			t.Fatal(err)
@@ -262,7 +262,7 @@ func TestRestoreLostExchange(t *testing.T) {
 	}
 	c.Ready(t)
 
-	config = p.config(demo.Minzheng)
+	config = p.config(demodata.Minzheng)
 	machine := filepath.Dir(config)
 	genesis := filepath.Join(c.Dir, "genesis.json") // the demo's machines share it
 	digest := p.must("sm", "hash", genesis)[:64]
@@ -289,11 +289,11 @@ func TestRestoreLostExchange(t *testing.T) {
 	}
 	writeFile(t, filepath.Join(machine, "passphrase"), string(passphrase))
 	p.must(back...)
-	if err := c.Start(demo.Minzheng); err != nil {
+	if err := c.Start(demodata.Minzheng); err != nil {
 		t.Fatal(err)
 	}
 	c.Ready(t)
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Weijian} {
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Weijian} {
 		if row, err := rowAt(t, c, dept, before.Receipt.Index); err != nil || row.Entry != before.Receipt.Entry {
 			t.Errorf("%s: what was acknowledged before is %+v, %v", dept, row, err)
 		}

@@ -20,7 +20,8 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -41,8 +42,8 @@ func clusterWithMatters(t *testing.T, n *demo.Network, leads ...exchange.Dept) n
 func TestCaseSurvivesCrashes(t *testing.T) {
 	t.Parallel()
 	// it does not vote, so its death costs no election
-	c := clusterWithMatters(t, nodetest.BootstrapTLS13(t), demo.Renshe)
-	lead := c.Client(demo.Renshe)
+	c := clusterWithMatters(t, nodetest.BootstrapTLS13(t), demodata.Renshe)
+	lead := c.Client(demodata.Renshe)
 	for i, point := range []string{"case-after-store", "register-before-append", "requester-before-send",
 		"requester-after-reply", "requester-after-store", "case-after-requests", "joint-after-send"} {
 		t.Run(point, func(t *testing.T) {
@@ -54,8 +55,8 @@ func TestCaseSurvivesCrashes(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			stop(t, c, demo.Renshe)
-			if err := c.Start(demo.Renshe, "XINQIAO_CRASH_POINT="+point); err != nil {
+			stop(t, c, demodata.Renshe)
+			if err := c.Start(demodata.Renshe, "XINQIAO_CRASH_POINT="+point); err != nil {
 				t.Fatal(err)
 			}
 			c.Ready(t)
@@ -64,10 +65,10 @@ func TestCaseSurvivesCrashes(t *testing.T) {
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), wait.Timeout)
 			defer cancel()
-			if err := c.Wait(ctx, demo.Renshe); err != nil {
+			if err := c.Wait(ctx, demodata.Renshe); err != nil {
 				t.Fatal(err)
 			}
-			if err := c.Start(demo.Renshe); err != nil {
+			if err := c.Start(demodata.Renshe); err != nil {
 				t.Fatal(err)
 			}
 			c.Ready(t)
@@ -78,7 +79,7 @@ func TestCaseSurvivesCrashes(t *testing.T) {
 
 // checkResumed checks that a case has become ready, and that there are as many of everything as there are cases.
 func checkResumed(t *testing.T, c nodetest.Processes, draft cases.Case, total int) {
-	lead := c.Client(demo.Renshe)
+	lead := c.Client(demodata.Renshe)
 	wait.For(t, "the case is ready and referred", func() error {
 		got, err := lead.Case(t.Context(), draft.ID)
 		if err == nil && (!got.Ready || slices.ContainsFunc(got.Steps,
@@ -87,15 +88,15 @@ func checkResumed(t *testing.T, c nodetest.Processes, draft cases.Case, total in
 		}
 		return err
 	})
-	c.Sync(t, demo.Gongan)
+	c.Sync(t, demodata.Gongan)
 	for kind, want := range map[string]int{"access": total, "authority": 2 * total, "case": 2 * total,
 		"statement": 2 * total} { // the referral, and the mark of its consent's scan
-		rows, _, err := c.Client(demo.Gongan).Search(t.Context(), exchange.LedgerQuery{Kind: kind})
+		rows, _, err := c.Client(demodata.Gongan).Search(t.Context(), exchange.LedgerQuery{Kind: kind})
 		if err != nil || len(rows) != want {
 			t.Errorf("%d entries of the kind %s, want %d: %v", len(rows), kind, want, err)
 		}
 	}
-	referrals, _, err := c.Client(demo.Zhujian).OpenCases(t.Context(), exchange.Page{})
+	referrals, _, err := c.Client(demodata.Zhujian).OpenCases(t.Context(), exchange.Page{})
 	if err != nil || len(referrals) != total {
 		t.Errorf("%d referrals, want %d: %v", len(referrals), total, err)
 	}
@@ -109,7 +110,7 @@ func checkResumed(t *testing.T, c nodetest.Processes, draft cases.Case, total in
 // giveOperatorKeys signs a new network's roster again with keys for some operators, and returns their private files.
 func giveOperatorKeys(t *testing.T, site demo.Site, ids ...exchange.Operator) map[exchange.Operator]string {
 	t.Helper()
-	cfg, err := node.Load(site.Config)
+	cfg, err := host.Load(site.Config)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -126,7 +127,7 @@ func giveOperatorKeys(t *testing.T, site demo.Site, ids ...exchange.Operator) ma
 			t.Fatal(err)
 		}
 	}
-	standing, err := node.FoundingStanding(cfg.Genesis)
+	standing, err := governance.FoundingStanding(cfg.Genesis)
 	if err := errors.Join(err, site.SignRoster(cfg.Operators, standing, time.Now())); err != nil {
 		t.Fatal(err)
 	}
@@ -136,10 +137,10 @@ func giveOperatorKeys(t *testing.T, site demo.Site, ids ...exchange.Operator) ma
 func TestCaseCommands(t *testing.T) {
 	t.Parallel()
 	n := nodetest.BootstrapTLS13(t)
-	key := giveOperatorKeys(t, n.Site(demo.Renshe), "op-0417")["op-0417"]
-	officers := giveOperatorKeys(t, n.Site(demo.Weijian), "op-0417", "op-0502")
-	c := clusterWithMatters(t, n, demo.Renshe)
-	dir, site := t.TempDir(), c.Site(demo.Renshe)
+	key := giveOperatorKeys(t, n.Site(demodata.Renshe), "op-0417")["op-0417"]
+	officers := giveOperatorKeys(t, n.Site(demodata.Weijian), "op-0417", "op-0502")
+	c := clusterWithMatters(t, n, demodata.Renshe)
+	dir, site := t.TempDir(), c.Site(demodata.Renshe)
 	write := func(name, text string) string {
 		path := filepath.Join(dir, name)
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
@@ -171,8 +172,8 @@ func TestCaseCommands(t *testing.T) {
 	xinqiao("applicant differs", "submit", "--plan", draft.ID, "--operator", "op-0417",
 		"--signature", signature,
 		"--sheet", "applicant="+root+":1,2，3", "--evidence", parties, "--officer", "op-0417", "--officer", "op-0502")
-	c.Sync(t, demo.Gongan)
-	rows, _, err := c.Client(demo.Gongan).Search(t.Context(), exchange.LedgerQuery{Kind: "access"})
+	c.Sync(t, demodata.Gongan)
+	rows, _, err := c.Client(demodata.Gongan).Search(t.Context(), exchange.LedgerQuery{Kind: "access"})
 	if err != nil || len(rows) != 1 || !slices.Equal(rows[0].Signed, []exchange.Operator{"op-0417"}) {
 		t.Errorf("%v; the holder has not recorded the signature: %+v", err, rows)
 	}

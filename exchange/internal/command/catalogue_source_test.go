@@ -7,22 +7,22 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/governance"
 )
 
 // TestTwoSources: whoever reads catalogues sees that two departments are said to be the source of
 // the same data, also when the node that gives the standing does not say so.
 func TestTwoSources(t *testing.T) {
 	t.Parallel()
-	entry := func(holder, source exchange.Dept, item exchange.Item, title string, state node.CatalogueState) node.CatalogueEntry {
-		return node.CatalogueEntry{CatalogueItem: exchange.CatalogueItem{Holder: holder, Source: source, Item: item, Title: title, Version: 1}, State: state}
+	entry := func(holder, source exchange.Dept, item exchange.Item, title string, state governance.CatalogueState) governance.CatalogueEntry {
+		return governance.CatalogueEntry{CatalogueItem: exchange.CatalogueItem{Holder: holder, Source: source, Item: item, Title: title, Version: 1}, State: state}
 	}
-	standing := node.Standing{Format: "xinqiao-standing/1", Catalogue: &node.CatalogueStanding{Items: []node.CatalogueEntry{
-		entry("gongan", "gongan", "people/marriage", "婚姻登记信息", node.ItemInForce),
-		entry("gongan", "minzheng", "people/divorce", "离婚登记信息", node.ItemInForce),
-		entry("minzheng", "minzheng", "civil/marriage-record", "婚姻登记信息", node.ItemInForce),
-		entry("minzheng", "minzheng", "civil/divorce-record", "离婚登记信息", node.ItemInForce),
-		entry("renshe", "renshe", "work/marriage", "婚姻登记信息", node.ItemObjected)}}}
+	standing := governance.Standing{Format: "xinqiao-standing/1", Catalogue: &governance.CatalogueStanding{Items: []governance.CatalogueEntry{
+		entry("gongan", "gongan", "people/marriage", "婚姻登记信息", governance.ItemInForce),
+		entry("gongan", "minzheng", "people/divorce", "离婚登记信息", governance.ItemInForce),
+		entry("minzheng", "minzheng", "civil/marriage-record", "婚姻登记信息", governance.ItemInForce),
+		entry("minzheng", "minzheng", "civil/divorce-record", "离婚登记信息", governance.ItemInForce),
+		entry("renshe", "renshe", "work/marriage", "婚姻登记信息", governance.ItemObjected)}}}
 	raw, err := json.Marshal(standing)
 	if err != nil {
 		t.Fatal(err)

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -26,11 +26,11 @@ func TestCatalogueByHand(t *testing.T) {
 	h.refused(cli.ExitFailed, "catalogue", "check", "catalogue.json")
 
 	const item = "civil/marriage-record"
-	stands := func(state node.CatalogueState, reviewed bool) {
+	stands := func(state governance.CatalogueState, reviewed bool) {
 		t.Helper()
 		wait.For(h.t, fmt.Sprintf("%s, reviewed: %v", state, reviewed), func() error {
 			said, err := h.try("catalogue", "show", item, "--config", "zhujian/node.yaml", "-o", "json")
-			var list []node.CatalogueEntry
+			var list []governance.CatalogueEntry
 			if err := errors.Join(err, json.Unmarshal([]byte(said), &list)); err != nil {
 				return err
 			}
@@ -50,7 +50,7 @@ func TestCatalogueByHand(t *testing.T) {
 		"scenario: 公租房资格复核\nbasis: 政务数据共享条例 第二十条\nfrom: 2025-08-01T00:00:00+08:00\nto: 2126-01-01T00:00:00+08:00\n"
 	writeFile(t, filepath.Join(h.dir, "wanted.yaml"), wanted)
 
-	stands(node.ItemInForce, false)
+	stands(governance.ItemInForce, false)
 	text, err := os.ReadFile(filepath.Join(h.dir, "minzheng", "catalogue.json"))
 	if err != nil {
 		t.Fatal(err)
@@ -65,15 +65,15 @@ func TestCatalogueByHand(t *testing.T) {
 		t.Errorf("not listed:\n%s", list)
 	}
 	review("--object", item, "--text", "使用条件没有依据", "--article", "第十五条")
-	stands(node.ItemObjected, true)
+	stands(governance.ItemObjected, true)
 	h.refused(cli.ExitFailed, "share", "request", "wanted.yaml", "--document", "住建函〔2026〕12号", "--config", "zhujian/node.yaml")
 	if shown := h.run("catalogue", "show", item, "--config", "zhujian/node.yaml"); !strings.Contains(shown, "使用条件没有依据") {
 		t.Errorf("it is not said why:\n%s", shown)
 	}
 	review()
-	stands(node.ItemObjected, true)
+	stands(governance.ItemObjected, true)
 	review("--lift", item)
-	stands(node.ItemInForce, true)
+	stands(governance.ItemInForce, true)
 	h.run("share", "request", "wanted.yaml", "--document", "住建函〔2026〕12号", "--config", "zhujian/node.yaml")
 	h.refused(cli.ExitFailed, "catalogue", "review", "gongan", "--lift", item, "--standing", "standing.json", "--keyring", "authority/keys.xq", "--out", "order.xq")
 }

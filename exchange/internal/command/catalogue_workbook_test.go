@@ -14,13 +14,13 @@ import (
 
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
 func TestCatalogueWorkbook(t *testing.T) {
 	t.Parallel()
-	cfg, err := cli.LoadNode(nodetest.Bootstrap(t).Site(demo.Minzheng).Config)
+	cfg, err := cli.LoadNode(nodetest.Bootstrap(t).Site(demodata.Minzheng).Config)
 	if err != nil {
 		t.Fatal(err)
 	}

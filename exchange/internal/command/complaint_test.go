@@ -10,13 +10,14 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
 // complainAboutCentre has the centre request the wife's data, and the wife complain. It returns the complaint's id.
 func complainAboutCentre(t *testing.T, c *nodetest.Cluster) string {
-	a, err := c.Clients[demo.Renshe].Ask(t.Context(), "snooping-0001", exchange.Question{Holder: demo.Minzheng,
-		Item: demo.MarriageRecord, Subject: demo.Wife(), Purpose: demo.StoryPurpose, Matter: demo.StoryMatter,
+	a, err := c.Clients[demodata.Renshe].Ask(t.Context(), "snooping-0001", exchange.Question{Holder: demodata.Minzheng,
+		Item: demodata.MarriageRecord, Subject: demo.Wife(), Purpose: demodata.StoryPurpose, Matter: demo.StoryMatter,
 		Case: "RS-1", Operator: "op-0417", Views: []exchange.View{{Field: "marital_status", Mode: exchange.Value}}})
 	if err != nil {
 		t.Fatal(err)
@@ -49,13 +50,13 @@ func checkComplaintCommands(t *testing.T, c *nodetest.Cluster) {
 	keysIn := func(dir string) string {
 		return fmt.Sprintf(" --keyring %s/keys.xq --passphrase-file %[1]s/passphrase", dir)
 	}
-	centre, authority := " --config "+c.Site(demo.Renshe).Config, keysIn(filepath.Join(c.Dir, "authority"))
+	centre, authority := " --config "+c.Site(demodata.Renshe).Config, keysIn(filepath.Join(c.Dir, "authority"))
 	read := "read " + export + " --enc-cert " + filepath.Join(c.Dir, "authority", "enc.pem")
 	for _, step := range []struct{ command, prints, fails string }{
 		{command: "export --out " + export + centre},
 		{command: read + authority, prints: demo.Wife().ID},
 		{command: read + authority, prints: "  我没有\n  申请过\n"},
-		{command: read + keysIn(c.NodeDir(demo.Renshe)), fails: "decrypt complaint"},
+		{command: read + keysIn(c.NodeDir(demodata.Renshe)), fails: "decrypt complaint"},
 		{command: "answer " + id + " --text 属实 --out " + answer + authority, fails: "upheld"},
 		{command: "answer " + id + " --upheld=true --text 属实 --out " + answer + authority},
 		{command: "submit " + export + centre, fails: "not an answer"},

@@ -13,7 +13,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/lang"
 )
 
@@ -62,7 +62,7 @@ func TestConfigReference(t *testing.T) {
 	if err := yaml.UnmarshalWithOptions(raw, &docs, yaml.Strict()); err != nil {
 		t.Fatal(err)
 	}
-	types := configTypes("", reflect.TypeFor[node.Config]())
+	types := configTypes("", reflect.TypeFor[host.Config]())
 	if problems := docs.check(types); len(problems) > 0 {
 		t.Fatalf("%s does not match node.Config:\n%s", configDocsFile, strings.Join(problems, "\n"))
 	}

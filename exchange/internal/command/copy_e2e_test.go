@@ -14,10 +14,11 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/broker"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/copyfile"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -44,17 +45,18 @@ func copiesByHand(t *testing.T, c nodetest.Processes) {
 	}
 	f, q := people.Housing(3)
 	scan := exchange.View{Field: "scan", Mode: exchange.Value}
-	f.Subject, f.Views = demo.Elder(), []exchange.ItemView{{Item: demo.AssistanceCertificate, View: scan}}
-	consent, err := c.Client(demo.Zhujian).Register(t.Context(), "copies-by-hand-1", f)
+	f.Subject, f.Views = demo.Elder(), []exchange.ItemView{{Item: demodata.AssistanceCertificate, View: scan}}
+	consent, err := c.Client(demodata.Zhujian).Register(t.Context(), "copies-by-hand-1", f)
 	if err != nil {
 		t.Fatal(err)
 	}
-	q.Subject, q.Item, q.Views, q.Authority = f.Subject, demo.AssistanceCertificate, []exchange.View{scan}, consent.ID
-	a, err := c.Client(demo.Zhujian).Ask(t.Context(), "copies-by-hand-2", q)
+	q.Subject, q.Item, q.Views, q.Authority = f.Subject, demodata.AssistanceCertificate, []exchange.View{scan},
+		consent.ID
+	a, err := c.Client(demodata.Zhujian).Ask(t.Context(), "copies-by-hand-2", q)
 	if err != nil || a.Outcome != exchange.Allowed {
 		t.Fatalf("%+v: %v", a, err)
 	}
-	site, out := c.Site(demo.Zhujian), filepath.Join(t.TempDir(), "scan.zip")
+	site, out := c.Site(demodata.Zhujian), filepath.Join(t.TempDir(), "scan.zip")
 	fetch := func(want int, flags ...string) {
 		t.Helper()
 		// The scan is no real PDF, so it gets no visible annotation.
@@ -80,7 +82,7 @@ func copiesByHand(t *testing.T, c nodetest.Processes) {
 	if again, err := os.ReadFile(out); err != nil || !bytes.Equal(again, whole) {
 		t.Errorf("fetched in two parts it is another file: %v", err)
 	}
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
 		if used, err := c.Metric(t.Context(), dept, "process_resident_memory_bytes"); err == nil {
 			t.Logf("%s carried %d MiB twice and has %s bytes in memory", dept, len(whole)>>20, used)
 		}
@@ -127,7 +129,7 @@ func repacked(t *testing.T, copied string) map[string]string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	forged, err := node.NotesOf(bytes.ReplaceAll(signed, []byte("housing"), []byte("lending")))
+	forged, err := broker.NotesOf(bytes.ReplaceAll(signed, []byte("housing"), []byte("lending")))
 	if err != nil {
 		t.Fatal(err)
 	}

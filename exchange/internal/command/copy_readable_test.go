@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange/internal/command/internal/copyfile"
 	"xinqiao/exchange/internal/core/seal/sealtest"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -40,7 +41,7 @@ func newReadableRig(t *testing.T, doc []byte, settings ...string) readableRig {
 	t.Helper()
 	bin(t, "xinqiao") // the first call builds it
 	c := nodetest.NewTLS13(t)
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
 		config := c.Site(dept).Config
 		text, err := os.ReadFile(config)
 		if err != nil {
@@ -48,13 +49,13 @@ func newReadableRig(t *testing.T, doc []byte, settings ...string) readableRig {
 		}
 		writeFile(t, config, string(text)+strings.Join(settings, "\n"))
 	}
-	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe) // a quorum cosigns
+	c.Start(t, demodata.Gongan, demodata.Minzheng, demodata.Zhujian, demodata.Renshe) // a quorum cosigns
 	c.Ready(t)
-	issuer := c.Clients[demo.Minzheng]
-	scan, err := issuer.SendFile(t.Context(), demo.Elder(), demo.AssistanceCertificate, bytes.NewReader(doc),
+	issuer := c.Clients[demodata.Minzheng]
+	scan, err := issuer.SendFile(t.Context(), demo.Elder(), demodata.AssistanceCertificate, bytes.NewReader(doc),
 		int64(len(doc)))
 	if err == nil {
-		_, err = issuer.IssueLicence(t.Context(), exchange.LicenceForm{Item: demo.AssistanceCertificate,
+		_, err = issuer.IssueLicence(t.Context(), exchange.LicenceForm{Item: demodata.AssistanceCertificate,
 			Subject: demo.Elder(), Type: "11990100MB1A000221001", Serial: "1", Fields: []exchange.LicenceField{
 				{Field: "name", Value: "欧阳德顺"}, {Field: "household_size", Value: "2"},
 				{Field: "monthly_amount", Value: "1450"}, {Field: "scan", Value: scan}}})
@@ -74,13 +75,14 @@ func (r readableRig) ask(t *testing.T, key string) string {
 	}
 	f, q := people.Housing(3)
 	scan := exchange.View{Field: "scan", Mode: exchange.Value}
-	f.Subject, f.Views = demo.Elder(), []exchange.ItemView{{Item: demo.AssistanceCertificate, View: scan}}
-	consent, err := r.Clients[demo.Zhujian].Register(t.Context(), "readable-consent-"+key, f)
+	f.Subject, f.Views = demo.Elder(), []exchange.ItemView{{Item: demodata.AssistanceCertificate, View: scan}}
+	consent, err := r.Clients[demodata.Zhujian].Register(t.Context(), "readable-consent-"+key, f)
 	if err != nil {
 		t.Fatal(err)
 	}
-	q.Subject, q.Item, q.Views, q.Authority = f.Subject, demo.AssistanceCertificate, []exchange.View{scan}, consent.ID
-	a, err := r.Clients[demo.Zhujian].Ask(t.Context(), "readable-request-"+key, q)
+	q.Subject, q.Item, q.Views, q.Authority = f.Subject, demodata.AssistanceCertificate, []exchange.View{scan},
+		consent.ID
+	a, err := r.Clients[demodata.Zhujian].Ask(t.Context(), "readable-request-"+key, q)
 	if err != nil || a.Outcome != exchange.Allowed {
 		t.Fatalf("%+v: %v", a, err)
 	}
@@ -90,8 +92,8 @@ func (r readableRig) ask(t *testing.T, key string) string {
 func (r readableRig) fetch(t *testing.T, want int, id, out string, flags ...string) {
 	t.Helper()
 	code, text := exits(t, "xinqiao", append([]string{"copy", "fetch", id, "scan", "--out", out,
-		"--node", r.Site(demo.Zhujian).URL, "--ca", filepath.Join(r.Dir, "web-ca.pem"),
-		"--token-file", filepath.Join(r.NodeDir(demo.Zhujian), "token")}, flags...)...)
+		"--node", r.Site(demodata.Zhujian).URL, "--ca", filepath.Join(r.Dir, "web-ca.pem"),
+		"--token-file", filepath.Join(r.NodeDir(demodata.Zhujian), "token")}, flags...)...)
 	if code != want {
 		t.Fatalf("fetch %v: exit code %d: %s", flags, code, text)
 	}
@@ -176,7 +178,7 @@ func TestReadableCopy(t *testing.T) {
 			"readable.tbs": other["readable.tbs"], "readable.sig": other["readable.sig"]}, cli.ExitUnverified},
 	} {
 		changed := changedCopy(t, out, c.changes)
-		for flag, file := range map[string]string{"--config": r.Site(demo.Zhujian).Config,
+		for flag, file := range map[string]string{"--config": r.Site(demodata.Zhujian).Config,
 			"--root": filepath.Join(r.Dir, "ca", "root.pem")} {
 			code, text := exits(t, "xinqiao", "copy", "check", changed, flag, file)
 			if code != c.want || code == 0 && !strings.Contains(text,
@@ -198,7 +200,7 @@ func TestReadableCopyOfOFD(t *testing.T) {
 	r.fetch(t, 0, r.ask(t, "1"), out)
 	root := filepath.Join(r.Dir, "ca", "root.pem")
 	for want, flags := range map[string][]string{
-		"intact and trusted": {"--config", r.Site(demo.Zhujian).Config},
+		"intact and trusted": {"--config", r.Site(demodata.Zhujian).Config},
 		"完好且可信":              {"--root", root, "--seal-roots", roots, "--lang", "zh"},
 		`"unknown_maker"`:    {"--root", root, "--output", "json"},
 	} {
@@ -232,20 +234,20 @@ func (r readableRig) issueSealed(t *testing.T, doc sealtest.Files) {
 	writeFile(t, form, fmt.Sprintf(`{"item": %q, "subject": {"kind": "person", "id": %q}, "serial": "2",
 		"type": "11990100MB1A000221001", "fields": [{"field": "name", "value": "测一"},
 		{"field": "household_size", "value": "2"}, {"field": "monthly_amount", "value": "1450"}]}`,
-		demo.AssistanceCertificate, demo.Wife().ID))
+		demodata.AssistanceCertificate, demo.Wife().ID))
 	scan := filepath.Join(t.TempDir(), "scan.pdf")
 	issue := func() (int, string) {
 		writeFile(t, scan, string(doc.Zip()))
 		return exits(t, "xinqiao", "licence", "issue", form, "--file", "scan="+scan,
-			"--config", r.Site(demo.Minzheng).Config)
+			"--config", r.Site(demodata.Minzheng).Config)
 	}
 	if code, text := issue(); code != 0 || !strings.Contains(text, "intact and trusted") {
 		t.Errorf("issue: exit code %d: %s", code, text)
 	}
 	table := filepath.Join(t.TempDir(), "licences.csv")
 	writeFile(t, table, "subject,serial,scan\n"+demo.Wife().ID+",3,scan.pdf\n")
-	if code, text := exits(t, "xinqiao", "licence", "import", table, "--item", string(demo.AssistanceCertificate),
-		"--type", "11990100MB1A000221001", "--config", r.Site(demo.Minzheng).Config); code == 0 ||
+	if code, text := exits(t, "xinqiao", "licence", "import", table, "--item", string(demodata.AssistanceCertificate),
+		"--type", "11990100MB1A000221001", "--config", r.Site(demodata.Minzheng).Config); code == 0 ||
 		!strings.Contains(text, "licence issue --file scan=PATH") {
 		t.Errorf("import an attachment: exit code %d: %s", code, text)
 	}

@@ -11,7 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -40,15 +40,16 @@ func correctsByHand(t *testing.T, c nodetest.Processes, answer exchange.Answer, 
 		return c
 	}
 	file := []string{"file", answer.ID, "taxable_income", "--value-file", value, "--evidence", scan, "--wish", "put it right", "-o", "json"}
-	as(demo.Gongan, cli.ExitFailed, file...)
-	as(demo.Renshe, cli.ExitUsage, file[:3]...)
-	filed := read(as(demo.Renshe, 0, file...))
-	if filed.State != exchange.CorrectionAsked || filed.Holder != demo.Shuiwu || filed.Access != answer.Receipt.Index {
+	as(demodata.Gongan, cli.ExitFailed, file...)
+	as(demodata.Renshe, cli.ExitUsage, file[:3]...)
+	filed := read(as(demodata.Renshe, 0, file...))
+	if filed.State != exchange.CorrectionAsked || filed.Holder != demodata.Shuiwu ||
+		filed.Access != answer.Receipt.Index {
 		t.Errorf("filed: %+v", filed)
 	}
 	var detail exchange.Correction
 	wait.Until(t, "the holder has the details", func() bool {
-		if code, out := exits(t, "xinqiao", "correction", "show", filed.ID, "--config", c.Site(demo.Shuiwu).Config, "-o", "json"); code == 0 {
+		if code, out := exits(t, "xinqiao", "correction", "show", filed.ID, "--config", c.Site(demodata.Shuiwu).Config, "-o", "json"); code == 0 {
 			detail = read(out)
 		}
 		return detail.Value != ""
@@ -56,11 +57,11 @@ func correctsByHand(t *testing.T, c nodetest.Processes, answer exchange.Answer, 
 	if detail.Value != "58000.00" || detail.Subject == nil || detail.Subject.ID != q.Subject.ID || len(detail.Evidence) != 1 {
 		t.Fatalf("the holder is shown %+v", detail)
 	}
-	as(demo.Shuiwu, cli.ExitUsage, "answer", filed.ID, "kept")
-	as(demo.Renshe, cli.ExitFailed, "answer", filed.ID, "corrected")
-	as(demo.Shuiwu, 0, "answer", filed.ID, "kept", "--reason", "seen the return")
-	as(demo.Shuiwu, cli.ExitFailed, "answer", filed.ID, "corrected")
-	for _, dept := range []exchange.Dept{demo.Renshe, demo.Shuiwu} {
+	as(demodata.Shuiwu, cli.ExitUsage, "answer", filed.ID, "kept")
+	as(demodata.Renshe, cli.ExitFailed, "answer", filed.ID, "corrected")
+	as(demodata.Shuiwu, 0, "answer", filed.ID, "kept", "--reason", "seen the return")
+	as(demodata.Shuiwu, cli.ExitFailed, "answer", filed.ID, "corrected")
+	for _, dept := range []exchange.Dept{demodata.Renshe, demodata.Shuiwu} {
 		table := as(dept, 0, "list")
 		rest := strings.ReplaceAll(table, filed.ID, "") // a random ID can contain the value's digits
 		if !strings.Contains(table, filed.ID) || !strings.Contains(table, string(q.Case)) ||
@@ -68,7 +69,7 @@ func correctsByHand(t *testing.T, c nodetest.Processes, answer exchange.Answer, 
 			t.Errorf("%s lists\n%s", dept, table)
 		}
 	}
-	code, standing := exits(t, "xinqiao", "share", "standing", "--config", c.Site(demo.Shuiwu).Config)
+	code, standing := exits(t, "xinqiao", "share", "standing", "--config", c.Site(demodata.Shuiwu).Config)
 	if code != 0 {
 		t.Fatal(standing)
 	}

@@ -10,7 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -26,14 +26,14 @@ func certifiesDisposal(t *testing.T, c nodetest.Processes, answer exchange.Answe
 		}
 		return out
 	}
-	as(demo.Renshe, cli.ExitUsage, "certify", at)
-	as(demo.Renshe, cli.ExitUsage, "certify", at, "--how", "lost")
-	as(demo.Shuiwu, cli.ExitFailed, "certify", at, "--how", "destroyed")
+	as(demodata.Renshe, cli.ExitUsage, "certify", at)
+	as(demodata.Renshe, cli.ExitUsage, "certify", at, "--how", "lost")
+	as(demodata.Shuiwu, cli.ExitFailed, "certify", at, "--how", "destroyed")
 	var certified exchange.Certified
-	if err := json.Unmarshal([]byte(as(demo.Renshe, 0, "certify", at, "--how", "destroyed", "-o", "json")), &certified); err != nil || certified.By.IsZero() {
+	if err := json.Unmarshal([]byte(as(demodata.Renshe, 0, "certify", at, "--how", "destroyed", "-o", "json")), &certified); err != nil || certified.By.IsZero() {
 		t.Fatalf("%+v %v", certified, err)
 	}
-	if list := as(demo.Renshe, 0, "list"); strings.Contains(list, string(answer.Item)) {
+	if list := as(demodata.Renshe, 0, "list"); strings.Contains(list, string(answer.Item)) {
 		t.Errorf("what is gone is due:\n%s", list)
 	}
 }

@@ -8,8 +8,8 @@ import (
 
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/diagnosis"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -17,8 +17,8 @@ import (
 // listed once.
 func TestDoctorWords(t *testing.T) {
 	t.Parallel()
-	seen := map[node.Reason]bool{}
-	for _, r := range node.Reasons() {
+	seen := map[maintain.Reason]bool{}
+	for _, r := range maintain.Reasons() {
 		a, ok := diagnosis.For(r)
 		if !ok || a.Why == "" || a.Do == "" || a.WhyEN == "" || a.DoEN == "" || seen[r] {
 			t.Errorf("%s: %+v, listed before: %v", r, a, seen[r])
@@ -31,7 +31,7 @@ func TestDoctorWords(t *testing.T) {
 func TestDoctorCommand(t *testing.T) {
 	t.Parallel()
 	n := nodetest.Bootstrap(t)
-	config := n.Site(demo.Gongan).Config
+	config := n.Site(demodata.Gongan).Config
 	cmd := exec.CommandContext(t.Context(), bin(t, "xinqiao"), "doctor", "--config", config, "-o", "json", "--lang", "en")
 	out, err := cmd.Output()
 	if cmd.ProcessState.ExitCode() != cli.ExitFailed {
@@ -42,14 +42,14 @@ func TestDoctorCommand(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, r := range rows {
-		if (r.State == node.FindingOK) != (r.Do == "") {
+		if (r.State == maintain.FindingOK) != (r.Do == "") {
 			t.Errorf("%+v", r)
 		}
 	}
 	if len(rows) < 20 {
 		t.Errorf("only %d checks", len(rows))
 	}
-	if _, out := exits(t, "xinqiao", "doctor", "--config", config, "-o", "json", "--wait", "1ms"); !strings.Contains(out, string(node.ReasonNotRunning)) {
+	if _, out := exits(t, "xinqiao", "doctor", "--config", config, "-o", "json", "--wait", "1ms"); !strings.Contains(out, string(maintain.ReasonNotRunning)) {
 		t.Errorf("it does not miss the node that it was to wait for: %s", out)
 	}
 	if code, out := exits(t, "xinqiao", "doctor", "--config", config, "--lang", "fr"); code != cli.ExitUsage {
@@ -59,7 +59,7 @@ func TestDoctorCommand(t *testing.T) {
 
 // doctorRow is a finding with its words.
 type doctorRow struct {
-	node.Finding
+	maintain.Finding
 	Why string `json:"why,omitempty"`
 	Do  string `json:"do,omitempty"`
 }

@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -34,7 +35,7 @@ func subsidy(t *testing.T, c nodetest.Processes, i int) exchange.Question {
 	}
 	form, q := people.Subsidy(i)
 	form.Evidence = []string{fmt.Sprintf("%064x", i+1)} // a second call repeats the registration
-	info, err := c.Client(demo.Renshe).Register(t.Context(), fmt.Sprintf("consent-%d", i), form)
+	info, err := c.Client(demodata.Renshe).Register(t.Context(), fmt.Sprintf("consent-%d", i), form)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -77,7 +78,7 @@ func TestCrashAtEveryPoint(t *testing.T) {
 		t.Run(string(dept)+"/"+strings.ReplaceAll(point, ":", "-"), func(t *testing.T) {
 			i++
 			q := subsidy(t, c, i)
-			before := len(access(t, c.Client(demo.Gongan), exchange.Allowed))
+			before := len(access(t, c.Client(demodata.Gongan), exchange.Allowed))
 			stop(t, c, dept)
 			if err := c.Start(dept, "XINQIAO_CRASH_POINT="+point); err != nil {
 				t.Fatal(err)
@@ -103,16 +104,16 @@ func TestCrashAtEveryPoint(t *testing.T) {
 					t.Errorf("%s: entry #%d is %+v, %v; want the receipt's", s.Dept, a.Receipt.Index, row, err)
 				}
 			}
-			if got := len(access(t, c.Client(demo.Gongan), exchange.Allowed)) - before; got != 1 {
+			if got := len(access(t, c.Client(demodata.Gongan), exchange.Allowed)) - before; got != 1 {
 				t.Errorf("the question left %d allowed accesses, want 1", got)
 			}
 		})
 	}
 	for _, point := range holder {
-		crash(demo.Shuiwu, point)
+		crash(demodata.Shuiwu, point)
 	}
 	for _, point := range requester {
-		crash(demo.Renshe, point)
+		crash(demodata.Renshe, point)
 	}
 }
 
@@ -140,7 +141,7 @@ func stop(t *testing.T, c nodetest.Processes, dept exchange.Dept) {
 func askUntil(ctx context.Context, t *testing.T, c nodetest.Processes, key string, q exchange.Question) exchange.Answer {
 	for ctx.Err() == nil {
 		try, cancel := context.WithTimeout(ctx, 15*time.Second)
-		a, err := c.Client(demo.Renshe).Ask(try, key, q)
+		a, err := c.Client(demodata.Renshe).Ask(try, key, q)
 		cancel()
 		switch kind := exchange.KindOf(err); {
 		case err == nil:
@@ -162,16 +163,16 @@ func TestNoQuorumReleasesNothing(t *testing.T) {
 	q := subsidy(t, c, 1)
 	ctx, cancel := context.WithTimeout(t.Context(), 120*time.Second)
 	defer cancel()
-	gone := []exchange.Dept{demo.Gongan, demo.Minzheng}
+	gone := []exchange.Dept{demodata.Gongan, demodata.Minzheng}
 	for _, dept := range gone {
 		if err := c.Kill(ctx, dept); err != nil {
 			t.Fatal(err)
 		}
 	}
-	before := len(access(t, c.Client(demo.Zhujian), exchange.Undecided))
+	before := len(access(t, c.Client(demodata.Zhujian), exchange.Undecided))
 	refused := func(key string) {
 		try, cancel := context.WithTimeout(ctx, 25*time.Second)
-		a, err := c.Client(demo.Renshe).Once().Ask(try, key, q)
+		a, err := c.Client(demodata.Renshe).Once().Ask(try, key, q)
 		cancel()
 		code := exchange.AsError(err).Code
 		if err == nil || !slices.Contains([]exchange.Code{exchange.CodeNoQuorum, exchange.CodeUnknownResult}, code) {
@@ -181,17 +182,17 @@ func TestNoQuorumReleasesNothing(t *testing.T) {
 	refused("question-a") // if the remaining voter was the leader, its lease has ended by now
 	listed := make(chan error, 1)
 	go func() {
-		_, _, err := c.Client(demo.Zhujian).Once().Corrections(ctx, exchange.Page{})
+		_, _, err := c.Client(demodata.Zhujian).Once().Corrections(ctx, exchange.Page{})
 		listed <- err
 	}()
 	refused("question-b")
 	if err := <-listed; err == nil || exchange.AsError(err).Code != exchange.CodeNoQuorum {
 		t.Errorf("corrections have values that may have been erased, and without a quorum their list gives %v", err)
 	}
-	if status, _, err := c.Get(ctx, demo.Zhujian, "/livez"); err != nil || status != http.StatusOK {
+	if status, _, err := c.Get(ctx, demodata.Zhujian, "/livez"); err != nil || status != http.StatusOK {
 		t.Errorf("livez without a quorum: %d, %v", status, err)
 	}
-	if after := len(access(t, c.Client(demo.Zhujian), exchange.Undecided)); after != before {
+	if after := len(access(t, c.Client(demodata.Zhujian), exchange.Undecided)); after != before {
 		t.Errorf("%d entries appeared without a quorum", after-before)
 	}
 	for _, dept := range gone {

@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/policy/authority"
 )
@@ -79,9 +80,9 @@ func (h *handmade) registers(dept exchange.Dept) {
 	writeFile(h.t, table, "id\n")
 	writeFile(h.t, table+".sm3", h.run("sm", "hash", table))
 	var fields []string
-	for _, item := range demo.Catalogue(dept) {
+	for _, item := range demodata.Catalogue(dept) {
 		for _, f := range item.Fields {
-			if item.Item == demo.MarriageRecord {
+			if item.Item == demodata.MarriageRecord {
 				fields = append(fields, string(f.Name)+": id")
 			}
 		}
@@ -123,7 +124,7 @@ func TestEmergencyByHand(t *testing.T) {
 	h.run(append([]string{"policy", "baseline", "next.yaml"}, signed...)...)
 	h.run("member", "submit", "--config", "minzheng/node.yaml", "order.xq")
 	writeFile(t, filepath.Join(h.dir, "minzheng", marriageRule), urgentRule)
-	h.signRules(demo.Minzheng)
+	h.signRules(demodata.Minzheng)
 	h.run("policy", "publish", "--config", "minzheng/node.yaml")
 	const token = "a-token-that-nobody-guesses-0001"
 	hash := gm.Emmansun().Sum([]byte(token))
@@ -133,13 +134,13 @@ func TestEmergencyByHand(t *testing.T) {
 	}
 	writeFile(t, filepath.Join(h.dir, "zhujian/node.yaml"), strings.Replace(string(config), "role: case_handler}", "role: case_handler}, {id: op-2, role: supervisor}", 1)+
 		"systems: [{name: desk, token_sm3: "+hex.EncodeToString(hash[:])+", scopes: [exchange, emergency, ledger], expires: \"2099-01-01T00:00:00Z\"}]\n")
-	h.signRules(demo.Zhujian)
-	h.restart(demo.Zhujian)
-	h.registers(demo.Minzheng)
-	desk := h.system(demo.Zhujian, token)
+	h.signRules(demodata.Zhujian)
+	h.restart(demodata.Zhujian)
+	h.registers(demodata.Minzheng)
+	desk := h.system(demodata.Zhujian, token)
 
 	view := exchange.View{Field: "spouse_name", Mode: exchange.Value}
-	form := exchange.EmergencyForm{Covered: exchange.Covered{Provider: demo.Minzheng, Subject: demo.Wife(), Matter: "000725001000", Case: "ZJ-1", Purposes: []exchange.Purpose{"housing-eligibility"},
+	form := exchange.EmergencyForm{Covered: exchange.Covered{Provider: demodata.Minzheng, Subject: demo.Wife(), Matter: "000725001000", Case: "ZJ-1", Purposes: []exchange.Purpose{"housing-eligibility"},
 		Views: []exchange.ItemView{{Item: "civil/marriage-record", View: view}}, MaxReads: 3}, Incident: "120-1", Reason: "next-of-kin", Officer: "op-1", Second: "op-2"}
 	declare := func() (exchange.AuthorityInfo, error) {
 		form.NotAfter = time.Now().Add(long)
@@ -161,7 +162,7 @@ func TestEmergencyByHand(t *testing.T) {
 	id, at := use()
 	h.refused(cli.ExitFailed, "emergency", "review", id, "justified", "--text", "too early", "--config", "gongan/node.yaml")
 	wait.For(h.t, "a third department sees it", func() error {
-		if list := h.emergencies(demo.Gongan); len(list) != 1 || list[0].ID != id || list[0].Grantee != demo.Zhujian || list[0].Reads != 1 {
+		if list := h.emergencies(demodata.Gongan); len(list) != 1 || list[0].ID != id || list[0].Grantee != demodata.Zhujian || list[0].Reads != 1 {
 			return fmt.Errorf("%+v", list)
 		}
 		return nil
@@ -201,16 +202,16 @@ func TestEmergencyByHand(t *testing.T) {
 		h.run("member", "submit", "--config", "minzheng/node.yaml", "order.xq")
 	}
 	ruling(authority.Unjustified)
-	reviewed(demo.Zhujian, authority.Unjustified)
+	reviewed(demodata.Zhujian, authority.Unjustified)
 	if _, err := declare(); exchange.AsError(err).Code != exchange.DenyEmergency {
 		t.Errorf("after an unjustified one: %v", err)
 	}
 	h.refused(cli.ExitFailed, "emergency", "review", id, "lifted", "--text", "x", "--config", "gongan/node.yaml")
 
-	time.Sleep(time.Until(h.emergencies(demo.Gongan)[0].Ends) + time.Second)
-	reviewed(demo.Minzheng, authority.Unjustified)
+	time.Sleep(time.Until(h.emergencies(demodata.Gongan)[0].Ends) + time.Second)
+	reviewed(demodata.Minzheng, authority.Unjustified)
 	ruling(authority.Lifted)
-	reviewed(demo.Zhujian, authority.Lifted)
-	reviewed(demo.Minzheng, authority.Lifted)
+	reviewed(demodata.Zhujian, authority.Lifted)
+	reviewed(demodata.Minzheng, authority.Lifted)
 	use()
 }

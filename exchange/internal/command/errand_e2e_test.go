@@ -13,6 +13,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -48,7 +49,7 @@ func runsErrands(t *testing.T, c nodetest.Processes, told exchange.Answer) {
 	writeFile(t, who, demo.Husband().ID+"\n")
 	writeFile(t, elder, demo.Elder().ID+"\n")
 	writeFile(t, form, "signed")
-	run := errandsAt(t, c, demo.Zhujian)
+	run := errandsAt(t, c, demodata.Zhujian)
 	asked := []string{"--provider", "minzheng", "--subject-file", who, "--purpose", "housing-eligibility"}
 	extent := append([]string{"--matter", "000725001000", "--case", "ZJ-CLI-2"}, asked...)
 	register := append([]string{"consent", "register", "--view", "civil/marriage-record:marital_status", "--reads", "3",
@@ -114,7 +115,7 @@ func runsErrands(t *testing.T, c nodetest.Processes, told exchange.Answer) {
 		t.Errorf("what is no JSON: %s", said)
 	}
 
-	run = errandsAt(t, c, demo.Renshe)
+	run = errandsAt(t, c, demodata.Renshe)
 	if a, said := run("notice", "due"); a == nil || !strings.Contains(said, told.ID) {
 		t.Errorf("who is to be told: %s", said)
 	}
@@ -137,14 +138,14 @@ func runsErrands(t *testing.T, c nodetest.Processes, told exchange.Answer) {
 // asksWhetherTheirs: 民政 says that somebody has agreed, and 住建, which has the data, asks them.
 func asksWhetherTheirs(t *testing.T, c nodetest.Processes, who, form string) {
 	t.Helper()
-	asks, holds := errandsAt(t, c, demo.Minzheng), errandsAt(t, c, demo.Zhujian)
+	asks, holds := errandsAt(t, c, demodata.Minzheng), errandsAt(t, c, demodata.Zhujian)
 	given, said := asks("consent", "register", "--provider", "zhujian", "--subject-file", who, "--matter", "000714003000", "--case", "MZ-CLI-1", "--purpose", "social-subsidy",
 		"--view", "housing/property-record:status", "--evidence", form, "--officer", "op-0417", "--officer", "op-0502")
 	id, _ := given["id"].(string)
 	if given["state"] != "pending_confirmation" {
 		t.Fatalf("registered: %s", said)
 	}
-	a, err := c.Client(demo.Minzheng).Ask(t.Context(), "whether-theirs", exchange.Question{Holder: demo.Zhujian, Item: demo.PropertyRecord, Subject: demo.Husband(), Authority: id,
+	a, err := c.Client(demodata.Minzheng).Ask(t.Context(), "whether-theirs", exchange.Question{Holder: demodata.Zhujian, Item: demodata.PropertyRecord, Subject: demo.Husband(), Authority: id,
 		Views: []exchange.View{{Field: "status", Mode: exchange.Value}}, Purpose: "social-subsidy", Matter: "000714003000", Case: "MZ-CLI-1", Operator: "op-0417"})
 	if err != nil || len(a.Reasons) != 1 || a.Reasons[0].Code != exchange.DenyUnconfirmed {
 		t.Fatalf("asked on it: %+v, %v", a, err)
@@ -171,7 +172,7 @@ func signsWithOwnKey(t *testing.T, c nodetest.Processes) {
 	t.Helper()
 	form := filepath.Join(t.TempDir(), "consent.json")
 	writeFile(t, form, ownConsentForm())
-	if text := atCounter(t, c, demo.Zhujian, "notice", "--form", form); !strings.Contains(text, "住房") || !strings.Contains(text, "婚姻") || strings.Contains(text, "{") {
+	if text := atCounter(t, c, demodata.Zhujian, "notice", "--form", form); !strings.Contains(text, "住房") || !strings.Contains(text, "婚姻") || strings.Contains(text, "{") {
 		t.Errorf("the person is told:\n%s", text)
 	}
 	run := func(at exchange.Dept, args ...string) map[string]any {
@@ -184,16 +185,16 @@ func signsWithOwnKey(t *testing.T, c nodetest.Processes) {
 		}
 		return answer
 	}
-	given := run(demo.Zhujian, "give", form)
+	given := run(demodata.Zhujian, "give", form)
 	id, nonce := given["id"].(string), given["nonce"].(string)
 	if given["state"] != "active" || nonce == "" {
 		t.Errorf("given: %v", given)
 	}
-	c.Sync(t, demo.Minzheng)
-	if gone := run(demo.Minzheng, "withdraw", id, "--ledger", c.Origin, "--nonce", nonce); gone["state"] != "withdrawn" {
+	c.Sync(t, demodata.Minzheng)
+	if gone := run(demodata.Minzheng, "withdraw", id, "--ledger", c.Origin, "--nonce", nonce); gone["state"] != "withdrawn" {
 		t.Errorf("taken back: %v", gone)
 	}
-	withdrawsAtWindow(t, c, run(demo.Zhujian, "give", form)["id"].(string))
+	withdrawsAtWindow(t, c, run(demodata.Zhujian, "give", form)["id"].(string))
 }
 
 // atCounter runs `xinqiao consent` as a department's system, and returns what it prints.
@@ -217,17 +218,17 @@ func withdrawsAtWindow(t *testing.T, c nodetest.Processes, consent string) {
 	who := filepath.Join(t.TempDir(), "who")
 	writeFile(t, who, demo.Wife().ID+"\n")
 	list := func() string {
-		return atCounter(t, c, demo.Zhujian, "list", "--officer", "op-0417", "--subject-file", who)
+		return atCounter(t, c, demodata.Zhujian, "list", "--officer", "op-0417", "--subject-file", who)
 	}
 	if found := list(); !strings.Contains(found, consent+"  minzheng  civil/marriage-record") {
 		t.Fatalf("found:\n%s", found)
 	}
-	atCounter(t, c, demo.Zhujian, "withdraw", consent, "--officer", "op-0417")
+	atCounter(t, c, demodata.Zhujian, "withdraw", consent, "--officer", "op-0417")
 	if found := list(); strings.Contains(found, consent) {
 		t.Errorf("still found:\n%s", found)
 	}
-	c.Sync(t, demo.Zhujian)
-	looked := commandsOf(t, c, demo.Zhujian)(0, "ledger", "search", "--operator", "op-0417")
+	c.Sync(t, demodata.Zhujian)
+	looked := commandsOf(t, c, demodata.Zhujian)(0, "ledger", "search", "--operator", "op-0417")
 	if !strings.Contains(looked, "consents=window officer=op-0417 person=") || !strings.Contains(looked, "authority="+consent+" done=withdrawn officer=op-0417") {
 		t.Fatalf("nobody finds who has looked:\n%s", looked)
 	}

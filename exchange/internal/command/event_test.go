@@ -19,8 +19,10 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
+	"xinqiao/exchange/internal/core/event/webhook"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -50,8 +52,8 @@ func TestEventsSurviveSIGKILL(t *testing.T) {
 		}
 		return strings.TrimSpace(string(out))
 	}
-	run(demo.Zhujian, "event secret hook.secret")
-	secret, err := os.ReadFile(filepath.Join(filepath.Dir(n.Site(demo.Zhujian).Config), "hook.secret"))
+	run(demodata.Zhujian, "event secret hook.secret")
+	secret, err := os.ReadFile(filepath.Join(filepath.Dir(n.Site(demodata.Zhujian).Config), "hook.secret"))
 	must(err)
 	var mu sync.Mutex
 	var delivered []exchange.Event
@@ -75,38 +77,39 @@ func TestEventsSurviveSIGKILL(t *testing.T) {
 		defer mu.Unlock()
 		return slices.Clone(delivered)
 	}
-	cfg, err := node.Load(n.Site(demo.Zhujian).Config)
+	cfg, err := host.Load(n.Site(demodata.Zhujian).Config)
 	must(err)
-	cfg.Systems[0].Webhook = &node.Webhook{URL: receiver.URL, SecretFile: "hook.secret"}
+	cfg.Systems[0].Webhook = &webhook.Config{URL: receiver.URL, SecretFile: "hook.secret"}
 	text, err := yaml.Marshal(cfg)
 	must(err)
-	must(os.WriteFile(n.Site(demo.Zhujian).Config, text, 0o600))
+	must(os.WriteFile(n.Site(demodata.Zhujian).Config, text, 0o600))
 	c := nodetest.StartProcesses(t, n, bin(t, "xinqiao"))
 
 	const common = " --subject-file - --matter 000725001000 --case ZJ-1 --purpose housing-eligibility --get id"
-	duty := run(demo.Zhujian, "duty --provider renshe --periodic yes --reads 5 --view social/insurance-record:status "+
+	duty := run(demodata.Zhujian, "duty --provider renshe --periodic yes --reads 5 --view social/insurance-record:status "+
 		"--statute 公共租赁住房管理办法:第七条:复核参保状态"+common)
-	watch := run(demo.Zhujian, "watch create --holder renshe --item social/insurance-record --field status "+
+	watch := run(demodata.Zhujian, "watch create --holder renshe --item social/insurance-record --field status "+
 		"--operator op-0417 --authority "+duty+common)
-	must(c.Kill(t.Context(), demo.Renshe))
-	must(c.Start(demo.Renshe, "XINQIAO_CRASH_POINT=holder-before-reply"))
+	must(c.Kill(t.Context(), demodata.Renshe))
+	must(c.Start(demodata.Renshe, "XINQIAO_CRASH_POINT=holder-before-reply"))
 	c.Ready(t)
-	report := exchange.ChangeReport{Item: demo.InsuranceRecord, Subject: demo.Wife(),
+	report := exchange.ChangeReport{Item: demodata.InsuranceRecord, Subject: demo.Wife(),
 		Fields: []exchange.Field{"status"}}
-	_ = c.Client(demo.Renshe).Once().ReportChange(t.Context(), "change-1", report) // the node may die before it answers
-	must(c.Wait(t.Context(), demo.Renshe))
-	must(c.Start(demo.Renshe))
+	_ = c.Client(demodata.Renshe).Once().ReportChange(t.Context(), "change-1",
+		report) // the node may die before it answers
+	must(c.Wait(t.Context(), demodata.Renshe))
+	must(c.Start(demodata.Renshe))
 	wait.Until(t, "a webhook is in flight", func() bool { return len(deliveries()) > 0 })
-	must(c.Kill(t.Context(), demo.Zhujian))
-	_, err = c.Client(demo.Renshe).Withdraw(t.Context(), duty, "op-0417", "moved") // while the requester is down
+	must(c.Kill(t.Context(), demodata.Zhujian))
+	_, err = c.Client(demodata.Renshe).Withdraw(t.Context(), duty, "op-0417", "moved") // while the requester is down
 	must(err)
-	must(c.Start(demo.Zhujian))
+	must(c.Start(demodata.Zhujian))
 	c.Ready(t)
 
 	want := []exchange.EventType{exchange.EventAuthorityWithdrawn, exchange.EventNoticeDue, exchange.EventWatchChanged,
 		exchange.EventWatchEnded}
 	wait.For(t, "the webhook has each event", func() error {
-		page, err := c.Client(demo.Zhujian).Events(t.Context(), exchange.Page{})
+		page, err := c.Client(demodata.Zhujian).Events(t.Context(), exchange.Page{})
 		var types []exchange.EventType
 		for _, e := range page.Events {
 			types = append(types, e.Type)
@@ -120,16 +123,17 @@ func TestEventsSurviveSIGKILL(t *testing.T) {
 	if got := deliveries(); got[0] != got[1] || got[0].Ref != watch {
 		t.Errorf("the interrupted delivery was %+v, and its repetition %+v", got[0], got[1])
 	}
-	if got := access(t, c.Client(demo.Zhujian), exchange.Allowed); len(got) != 1 {
+	if got := access(t, c.Client(demodata.Zhujian), exchange.Allowed); len(got) != 1 {
 		t.Errorf("one change made %d accesses", len(got))
 	}
 	var listed exchange.EventPage
-	must(json.Unmarshal([]byte(run(demo.Zhujian, "event list -o json")), &listed))
-	if state := run(demo.Zhujian, "watch cancel --get state "+watch); state != "withdrawn" || len(listed.Events) != 4 {
+	must(json.Unmarshal([]byte(run(demodata.Zhujian, "event list -o json")), &listed))
+	if state := run(demodata.Zhujian, "watch cancel --get state "+watch); state != "withdrawn" ||
+		len(listed.Events) != 4 {
 		t.Errorf("the watch is %s, with the events %v", state, listed.Events)
 	}
-	run(demo.Renshe, "watch report --item social/insurance-record --field status --subject-file -")
-	out := run(demo.Zhujian, "event redeliver counter -o json --config node.yaml")
+	run(demodata.Renshe, "watch report --item social/insurance-record --field status --subject-file -")
+	out := run(demodata.Zhujian, "event redeliver counter -o json --config node.yaml")
 	if !strings.Contains(out, `"count": 0`) {
 		t.Errorf("redelivered %s", out)
 	}

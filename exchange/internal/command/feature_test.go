@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/ledger"
 )
 
@@ -23,7 +23,7 @@ func TestFeaturesOfNewLedger(t *testing.T) {
 
 	buildsPublicSite(t, h)
 
-	h.kill(demo.Gongan)
+	h.kill(demodata.Gongan)
 	out := h.run("feature", "list", "--config", "minzheng/node.yaml")
 	rows := []string{`minzheng +\d+\.\d+\.\d+`, `gongan +unreachable`}
 	for _, f := range ledger.Features() {

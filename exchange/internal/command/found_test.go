@@ -22,10 +22,12 @@ import (
 
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/command/internal/ca"
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/pki"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/testkit/loopback"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -123,7 +125,7 @@ func (h *handmade) post(dept exchange.Dept, names ...string) {
 func (h *handmade) certify(dept exchange.Dept) (raft, peer string) {
 	h.t.Helper()
 	name := string(dept)
-	if dept == demo.Minzheng {
+	if dept == demodata.Minzheng {
 		h.run("pki", "csr", "--dept", name, "--keyring", name+"/keys.xq", "--out", name, "--host", "127.0.0.1", "-o", "json")
 		h.run("pki", "issue", "--ca", "issuing", "--dept", name, "--csr", name+"/sign.csr", "--csr", name+"/enc.csr", "--out", name, "--host", "127.0.0.1")
 	} else {
@@ -197,7 +199,7 @@ func (h *handmade) found(depts []exchange.Dept) {
 	text := string(charter)
 	for i, dept := range depts {
 		made := h.certify
-		if dept == demo.Gongan {
+		if dept == demodata.Gongan {
 			made = h.initialise
 		}
 		raft, peer := made(dept)
@@ -214,7 +216,7 @@ func (h *handmade) found(depts []exchange.Dept) {
 	}
 	writeFile(t, filepath.Join(h.dir, "baseline.yaml"), string(baseline))
 	h.run("genesis", "--charter", "charter.yaml", "--keyring", "authority/keys.xq", "--out", ".", "-o", "json")
-	h.post(demo.Gongan, pki.GenesisFile, pki.TrustFile, "issuing/"+pki.CRLFile)
+	h.post(demodata.Gongan, pki.GenesisFile, pki.TrustFile, "issuing/"+ca.CRLFile)
 	h.run("join", "--config", "gongan/node.yaml", "--from", "post/gongan")
 	for _, dept := range depts {
 		h.join(dept)
@@ -225,7 +227,7 @@ func (h *handmade) found(depts []exchange.Dept) {
 // foundByHand starts the three nodes of a ledger that has never run.
 func foundByHand(t *testing.T) *handmade {
 	t.Helper()
-	depts := []exchange.Dept{demo.Minzheng, demo.Zhujian, demo.Gongan}
+	depts := []exchange.Dept{demodata.Minzheng, demodata.Zhujian, demodata.Gongan}
 	h := &handmade{t: t, dir: copyFounded(t, depts), processes: map[exchange.Dept]*exec.Cmd{},
 		address: func() string { return free(t) }}
 	ca, err := os.ReadFile(filepath.Join(h.dir, "ca", "web-ca.pem"))
@@ -260,16 +262,16 @@ func TestFoundByHand(t *testing.T) {
 	h.run("pki", "csr", "--dept", "zhujian", "--keyring", "zhujian/keys.xq", "--out", "zhujian", "--host", "127.0.0.1")
 	h.run("pki", "renew", "--ca", "issuing", "--dept", "zhujian", "--csr", "zhujian/sign.csr", "--csr", "zhujian/enc.csr", "--out", "zhujian", "--early", "-o", "json")
 	for i, want := range []bool{true, false} {
-		var done node.Renewed
+		var done admin.Renewed
 		out := h.run("renew", "--config", "zhujian/node.yaml", "-o", "json")
 		if err := json.Unmarshal([]byte(out), &done); err != nil || done.Changed != want {
 			t.Errorf("renewal %d: %v %s", i, err, out)
 		}
 	}
 	h.run("trust", "add", "--trust", "trust.json", "zhujian/sign.pem", "-o", "json")
-	h.kill(demo.Zhujian)
-	h.serve(demo.Zhujian)
-	h.ready(demo.Zhujian)
+	h.kill(demodata.Zhujian)
+	h.serve(demodata.Zhujian)
+	h.ready(demodata.Zhujian)
 
 	chain, err := fileio.ReadCertificate(filepath.Join(h.dir, "gongan", pki.SignFile))
 	if err != nil {
@@ -280,9 +282,9 @@ func TestFoundByHand(t *testing.T) {
 		t.Fatal(err)
 	}
 	h.run("pki", "revoke", "--ca", "issuing", "--serial", id.Serial, "--reason", "keyCompromise", "-o", "json")
-	h.kill(demo.Gongan)
-	h.serve(demo.Gongan)
-	untilLogged(t, filepath.Join(h.dir, "minzheng", "node.log"), node.ErrRevoked.Error())
+	h.kill(demodata.Gongan)
+	h.serve(demodata.Gongan)
+	untilLogged(t, filepath.Join(h.dir, "minzheng", "node.log"), host.ErrRevoked.Error())
 }
 
 func untilLogged(t *testing.T, log, text string) {
@@ -309,7 +311,7 @@ func free(t *testing.T) string {
 // department writes what a department's own people provide.
 func department(t *testing.T, dir string, dept exchange.Dept, raft, peer, web string) {
 	t.Helper()
-	items := demo.Catalogue(dept)
+	items := demodata.Catalogue(dept)
 	for i := range items {
 		items[i].MaterialType = "" // the example baseline has none
 	}
@@ -323,7 +325,7 @@ func department(t *testing.T, dir string, dept exchange.Dept, raft, peer, web st
 		t.Fatal(err)
 	}
 	writeFile(t, filepath.Join(dir, pki.OwnRuleFile), string(own))
-	if dept == demo.Minzheng { // the rule that the charter's grant is for
+	if dept == demodata.Minzheng { // the rule that the charter's grant is for
 		usual := strings.NewReplacer("[consent, emergency]", "[consent]", "allow: {basis: emergency, ", "allow: {basis: consent, ")
 		writeFile(t, filepath.Join(dir, marriageRule), usual.Replace(urgentRule))
 	}

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // copiesGoWithTheirItems replaces and withdraws items whose exports item add has copied.
@@ -53,7 +53,7 @@ func (h *handmade) copiesGoWithTheirItems() {
 	want("after the last of them is withdrawn", "b")
 	h.run("source", "check", "--config", holderConfig)
 	h.run("source", "reload", "--config", holderConfig)
-	if metrics, err := h.get(demo.Minzheng, "/metrics"); !strings.Contains(metrics, "\nxinqiao_source_silent 0\n") {
+	if metrics, err := h.get(demodata.Minzheng, "/metrics"); !strings.Contains(metrics, "\nxinqiao_source_silent 0\n") {
 		h.t.Errorf("a withdrawn item without its export counts as a fault (%v)", err)
 	}
 

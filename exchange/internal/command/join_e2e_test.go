@@ -16,8 +16,9 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/pki"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -39,14 +40,14 @@ func (h *handmade) refused(code int, args ...string) string {
 func TestInitAndJoin(t *testing.T) {
 	t.Parallel()
 	h := foundByHand(t)
-	raft, peer := h.initialise(demo.Renshe)
+	raft, peer := h.initialise(demodata.Renshe)
 	config := "renshe/node.yaml"
 	join := func(more ...string) []string {
 		return append([]string{"join", "--config", config, "--from", "post/renshe"}, more...)
 	}
 	h.refused(cli.ExitFailed, join()...) // no genesis has come
 
-	h.post(demo.Renshe, pki.GenesisFile, pki.TrustFile)
+	h.post(demodata.Renshe, pki.GenesisFile, pki.TrustFile)
 	genesis, err := os.ReadFile(filepath.Join(h.dir, pki.GenesisFile))
 	if err != nil {
 		t.Fatal(err)
@@ -61,35 +62,36 @@ func TestInitAndJoin(t *testing.T) {
 	}
 
 	h.standing()
-	if err := h.sign("set", demo.Renshe, "--name", "人社局", "--name-en", "Human Resources", "--uscc", "11330100MB1234567X", "--raft", raft, "--peer", peer,
+	if err := h.sign("set", demodata.Renshe, "--name", "人社局", "--name-en", "Human Resources", "--uscc", "11330100MB1234567X", "--raft", raft, "--peer", peer,
 		"--administrators", "renshe/administrators.yaml", "--sign-cert", "post/renshe/sign.pem", "--enc-cert", "post/renshe/enc.pem"); err != nil {
 		t.Fatal(err)
 	}
-	h.post(demo.Renshe, pki.OrderFile)
-	var j node.Joining
+	h.post(demodata.Renshe, pki.OrderFile)
+	var j maintain.Joining
 	if err := json.Unmarshal([]byte(h.run(join("--genesis-sm3", digest, "-o", "json")...)), &j); err != nil {
 		t.Fatal(err)
 	}
-	if j.Department != demo.Renshe || !j.Ordered || j.Founding || j.Vote || len(j.Reached) != 3 || j.Genesis != digest {
+	if j.Department != demodata.Renshe || !j.Ordered || j.Founding || j.Vote || len(j.Reached) != 3 ||
+		j.Genesis != digest {
 		t.Errorf("joins as %+v", j)
 	}
 	if info, err := os.Stat(filepath.Join(h.dir, "renshe", pki.WebKeyFile)); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("web.key: %v %v", info, err)
 	}
 
-	h.signRules(demo.Renshe)
+	h.signRules(demodata.Renshe)
 	// Started before the ledger knows it, it waits; then the leader comes to it.
-	h.serve(demo.Renshe)
+	h.serve(demodata.Renshe)
 	h.run("member", "submit", "--config", "minzheng/node.yaml", pki.OrderFile)
-	h.ready(demo.Renshe)
+	h.ready(demodata.Renshe)
 	if out := h.run("policy", "publish", "--config", config); !strings.Contains(out, "restrictions version 1: in force already") {
 		t.Errorf("what was signed before the first start is not published: %s", out)
 	}
-	h.untilVote(demo.Renshe, node.Replicates)
-	h.order("set", demo.Renshe, "--vote")
-	h.untilVote(demo.Renshe, node.Votes)
-	if s := h.standing(); s.Member(demo.Gongan).Vote != node.Votes {
-		t.Errorf("gongan, which init and join set up for the founding: %+v", s.Member(demo.Gongan))
+	h.untilVote(demodata.Renshe, governance.Replicates)
+	h.order("set", demodata.Renshe, "--vote")
+	h.untilVote(demodata.Renshe, governance.Votes)
+	if s := h.standing(); s.Member(demodata.Gongan).Vote != governance.Votes {
+		t.Errorf("gongan, which init and join set up for the founding: %+v", s.Member(demodata.Gongan))
 	}
 	if out := h.run("member", "list", "--config", config); !strings.Contains(out, "renshe") {
 		t.Errorf("the new node lists\n%s", out)
@@ -104,7 +106,7 @@ func TestInitAndJoin(t *testing.T) {
 // attackOnTheWay replaces what is sent, one file at a time.
 func (h *handmade) attackOnTheWay(join func(...string) []string, digest string) {
 	h.t.Helper()
-	at := func(name string) string { return filepath.Join(h.dir, "post", string(demo.Renshe), name) }
+	at := func(name string) string { return filepath.Join(h.dir, "post", string(demodata.Renshe), name) }
 	read := func(path string) string {
 		b, err := os.ReadFile(path)
 		if err != nil {
@@ -117,7 +119,7 @@ func (h *handmade) attackOnTheWay(join func(...string) []string, digest string) 
 	h.run("pki", "issue", "--ca", "evil/ca", "--dept", "authority", "--keyring", "evil/keys.xq", "--out", "evil")
 	h.run("pki", "issue", "--ca", "evil/ca", "--dept", "renshe", "--csr", "renshe/sign.csr", "--csr", "renshe/enc.csr", "--host", "127.0.0.1", "--out", "evil/renshe")
 	h.standing()
-	if err := h.sign("withdraw", demo.Gongan, "--certificates"); err != nil {
+	if err := h.sign("withdraw", demodata.Gongan, "--certificates"); err != nil {
 		h.t.Fatal(err)
 	}
 	stranger := read(filepath.Join(h.dir, pki.OrderFile))
@@ -129,7 +131,7 @@ func (h *handmade) attackOnTheWay(join func(...string) []string, digest string) 
 	h.run("member", "set", "renshe", "--name", "n", "--name-en", "n", "--uscc", "1", "--raft", "127.0.0.1:1", "--peer", "127.0.0.1:2",
 		"--administrators", "renshe/administrators.yaml", "--sign-cert", "post/renshe/sign.pem", "--enc-cert", "post/renshe/enc.pem", "--standing", "standing.json", "--keyring", "evil/keys.xq", "--out", "forged.xq")
 
-	var genesis node.Genesis
+	var genesis governance.Genesis
 	if err := json.Unmarshal([]byte(read(at(pki.GenesisFile))), &genesis); err != nil {
 		h.t.Fatal(err)
 	}
@@ -187,14 +189,14 @@ func TestJoinUnderALeaderOfAnotherGeneration(t *testing.T) {
 		h.serve(dept)
 		h.ready(dept)
 	}
-	admit(demo.Renshe)
-	h.order("set", demo.Renshe, "--vote")
-	h.untilVote(demo.Renshe, node.Votes)
-	h.order("set", demo.Minzheng, "--vote=false")
-	h.untilVote(demo.Minzheng, node.Replicates)
-	h.leads(demo.Renshe, demo.Gongan, demo.Zhujian)
-	admit(demo.Weijian)
-	if leader := h.standing().Node.Leader; leader != demo.Renshe {
+	admit(demodata.Renshe)
+	h.order("set", demodata.Renshe, "--vote")
+	h.untilVote(demodata.Renshe, governance.Votes)
+	h.order("set", demodata.Minzheng, "--vote=false")
+	h.untilVote(demodata.Minzheng, governance.Replicates)
+	h.leads(demodata.Renshe, demodata.Gongan, demodata.Zhujian)
+	admit(demodata.Weijian)
+	if leader := h.standing().Node.Leader; leader != demodata.Renshe {
 		t.Logf("%s has taken over meanwhile: this run shows less", leader)
 	}
 }

@@ -8,11 +8,12 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/exchange/internal/command/internal/ca"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/keystore"
 	"xinqiao/exchange/internal/command/internal/pki"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 )
 
 // TestInitRefuses holds what init must never do, and that it can be repeated.
@@ -44,8 +45,8 @@ func TestInitRefuses(t *testing.T) {
 	if got := code(args("--name", `"人社": {voter: true}`)...); got != 0 {
 		t.Fatalf("init: exit code %d", got)
 	}
-	cfg, err := node.Load(filepath.Join(dir, pki.ConfigFile))
-	if err != nil || cfg.Department != demo.Renshe || cfg.Listen.Raft != "10.1.0.7:7443" {
+	cfg, err := host.Load(filepath.Join(dir, pki.ConfigFile))
+	if err != nil || cfg.Department != demodata.Renshe || cfg.Listen.Raft != "10.1.0.7:7443" {
 		t.Fatalf("its configuration reads as %+v, %v", cfg, err)
 	}
 	if len(cfg.Systems)+len(cfg.Operators) > 0 {
@@ -83,7 +84,7 @@ func TestInitRefuses(t *testing.T) {
 	if got := code("init", "--dir", dir); got == 0 {
 		t.Error("a keyring is used that does not open")
 	}
-	if contents(t, dir)[pki.KeyringFile] != before[pki.KeyringFile] {
+	if contents(t, dir)[ca.KeyringFile] != before[ca.KeyringFile] {
 		t.Error("and was replaced")
 	}
 	if err := os.Chmod(dir, 0o755); err != nil {

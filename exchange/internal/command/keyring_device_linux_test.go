@@ -24,6 +24,7 @@ import (
 	"xinqiao/exchange/internal/command/internal/keystore"
 	"xinqiao/exchange/internal/command/internal/pki"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -146,7 +147,7 @@ func (s *deviceSite) replaceDevice(n *demo.Network, c nodetest.Processes) {
 	s.wrap(0, "--recovery-key", s.path("recovery.key"))
 	startAgent(t, s.dir, s.socket, "--device", s.path("device.json"))
 	s.certify(n)
-	other, authority := n.Site(demo.Minzheng).Config, filepath.Join(n.Dir, "authority")
+	other, authority := n.Site(demodata.Minzheng).Config, filepath.Join(n.Dir, "authority")
 	writeFile(t, s.path("standing.json"), s.run(0, "member", "list", "--config", other, "-o", "json"))
 	s.run(0, "member", "set", string(s.dept), "--sign-cert", s.path(pki.SignFile), "--enc-cert", s.path(pki.EncFile),
 		"--keep", s.path("first"),
@@ -165,7 +166,7 @@ func TestKeysInADevice(t *testing.T) {
 	t.Parallel()
 	sdftest.BuildProgram(t, filepath.Dir(bin(t, "xinqiao")))
 	n := nodetest.Bootstrap(t)
-	holder, requester := newDeviceSite(t, n, demo.Shuiwu), newDeviceSite(t, n, demo.Renshe)
+	holder, requester := newDeviceSite(t, n, demodata.Shuiwu), newDeviceSite(t, n, demodata.Renshe)
 	if out := holder.bind(1, "2"); !strings.Contains(out, "SDR_KEYNOTEXIST") {
 		t.Errorf("bind an empty index:\n%s", out)
 	}
@@ -207,7 +208,7 @@ func TestKeysInADevice(t *testing.T) {
 	}
 
 	holder.Inject("SDF_InternalSign_ECC", sdftest.CommFail)
-	_, err := c.Client(demo.Renshe).Once().Ask(t.Context(), "question-2", q)
+	_, err := c.Client(demodata.Renshe).Once().Ask(t.Context(), "question-2", q)
 	if e := exchange.AsError(err); err == nil || e.Code != exchange.CodeKeys {
 		t.Errorf("without the holder's device: %v", err)
 	}

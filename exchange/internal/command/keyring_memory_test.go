@@ -25,7 +25,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -196,7 +196,7 @@ func TestNodeMemoryNeverHoldsTheKeys(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(run) })
-	holder, requester := n.Site(demo.Shuiwu), n.Site(demo.Renshe)
+	holder, requester := n.Site(demodata.Shuiwu), n.Site(demodata.Renshe)
 	dir, socket := filepath.Dir(holder.Config), filepath.Join(run, "keys", "a.sock")
 	config, err := os.ReadFile(holder.Config)
 	if err != nil {
@@ -237,15 +237,15 @@ func TestNodeMemoryNeverHoldsTheKeys(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = agent.Wait()
-	before := len(access(t, c.Client(demo.Gongan), exchange.Allowed))
-	_, err = c.Client(demo.Renshe).Once().Ask(ctx, "question-2", second)
+	before := len(access(t, c.Client(demodata.Gongan), exchange.Allowed))
+	_, err = c.Client(demodata.Renshe).Once().Ask(ctx, "question-2", second)
 	if e := exchange.AsError(err); err == nil || e.Kind != exchange.Unavailable {
 		t.Errorf("without the agent: %v, want unavailable", err)
 	}
-	if after := len(access(t, c.Client(demo.Gongan), exchange.Allowed)); after != before {
+	if after := len(access(t, c.Client(demodata.Gongan), exchange.Allowed)); after != before {
 		t.Errorf("%d accesses were allowed without the holder's keys", after-before)
 	}
-	if status, _, err := c.Get(ctx, demo.Shuiwu, "/livez"); err != nil || status != 200 {
+	if status, _, err := c.Get(ctx, demodata.Shuiwu, "/livez"); err != nil || status != 200 {
 		t.Errorf("the node without its agent: livez %d, %v", status, err)
 	}
 	agent = startAgent(t, dir, socket)
@@ -268,19 +268,19 @@ func strangerRemembersNothing(t *testing.T, c nodetest.Processes, q exchange.Que
 		sm3, sha := gm.Emmansun().Sum(b), sha256.Sum256(b)
 		return [][]byte{b, []byte(hex.EncodeToString(b)), sm3[:], sha[:], []byte(hex.EncodeToString(sm3[:])), []byte(hex.EncodeToString(sha[:]))}
 	}
-	if found, looked := inMemory(t, pidOf(t, c.Site(demo.Weijian).Config), canaries, show); found["subject"] || found["case"] || looked < 1<<20 {
+	if found, looked := inMemory(t, pidOf(t, c.Site(demodata.Weijian).Config), canaries, show); found["subject"] || found["case"] || looked < 1<<20 {
 		t.Errorf("%d bytes of memory of a node that is no party hold %v", looked, found)
 	}
-	if found, _ := inMemory(t, pidOf(t, c.Site(demo.Renshe).Config), canaries, show); !found["subject"] || !found["case"] {
+	if found, _ := inMemory(t, pidOf(t, c.Site(demodata.Renshe).Config), canaries, show); !found["subject"] || !found["case"] {
 		t.Errorf("negative control: in the requester's memory the search finds %v", found)
 	}
-	if err := c.Signal(demo.Weijian, syscall.SIGABRT); err != nil {
+	if err := c.Signal(demodata.Weijian, syscall.SIGABRT); err != nil {
 		t.Fatal(err)
 	}
-	if err := c.Wait(t.Context(), demo.Weijian); err != nil {
+	if err := c.Wait(t.Context(), demodata.Weijian); err != nil {
 		t.Fatal(err)
 	}
-	log, err := os.ReadFile(filepath.Join(filepath.Dir(c.Site(demo.Weijian).Config), "node.log"))
+	log, err := os.ReadFile(filepath.Join(filepath.Dir(c.Site(demodata.Weijian).Config), "node.log"))
 	if err != nil || !bytes.Contains(log, []byte("\ngoroutine ")) {
 		t.Fatalf("the node leaves no dump: %v", err)
 	}

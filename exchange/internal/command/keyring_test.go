@@ -18,6 +18,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
+	"xinqiao/exchange/internal/command/internal/ca"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/keystore"
@@ -242,11 +243,11 @@ func TestKeyringImport(t *testing.T) {
 // it would from requests.
 func certify(t *testing.T, path func(string) string, signHex, encHex string) {
 	t.Helper()
-	k, err := keyring.Open(filepath.Join(path("ca"), pki.KeyringFile), []byte("of the ca"), gm.Emmansun())
+	k, err := keyring.Open(filepath.Join(path("ca"), ca.KeyringFile), []byte("of the ca"), gm.Emmansun())
 	if err != nil {
 		t.Fatal(err)
 	}
-	root, err := fileio.ReadCertificate(filepath.Join(path("ca"), pki.RootFile))
+	root, err := fileio.ReadCertificate(filepath.Join(path("ca"), ca.RootFile))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger/audit"
@@ -32,17 +32,17 @@ func TestLedgerCommands(t *testing.T) {
 	t.Parallel()
 	c, started := cluster(t), time.Now().Add(-time.Minute)
 	q := subsidy(t, c, 1)
-	allowed, err := c.Client(demo.Renshe).Ask(t.Context(), "ledger-commands-1", q)
+	allowed, err := c.Client(demodata.Renshe).Ask(t.Context(), "ledger-commands-1", q)
 	if err != nil {
 		t.Fatal(err)
 	}
 	consent := q.Authority
 	q.Authority = ""
-	denied, err := c.Client(demo.Renshe).Ask(t.Context(), "ledger-commands-2", q)
+	denied, err := c.Client(demodata.Renshe).Ask(t.Context(), "ledger-commands-2", q)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := rowAt(t, c, demo.Gongan, denied.Receipt.Index); err != nil {
+	if _, err := rowAt(t, c, demodata.Gongan, denied.Receipt.Index); err != nil {
 		t.Fatal(err)
 	}
 	subject := filepath.Join(t.TempDir(), "subject")
@@ -78,40 +78,41 @@ func TestLedgerCommands(t *testing.T) {
 		args []string
 		want string
 	}{
-		{demo.Renshe, []string{"--department", "shuiwu"}, both},
-		{demo.Gongan, []string{"--department", "shuiwu"}, both},
-		{demo.Renshe, []string{"--outcome", "denied"}, fmt.Sprint([]uint64{denied.Receipt.Index})},
-		{demo.Shuiwu, []string{"--item", "tax/income-certificate", "--operator", "op-0417"}, both},
-		{demo.Shuiwu, []string{"--subject-file", subject}, both},
-		{demo.Shuiwu, []string{"--purpose", string(q.Purpose)}, both},
-		{demo.Renshe, []string{"--authority", consent}, fmt.Sprint([]uint64{allowed.Receipt.Index})},
-		{demo.Renshe, []string{"--from", started.Format(time.RFC3339)}, both},
-		{demo.Renshe, []string{"--to", started.Format(time.RFC3339)}, "[]"},
+		{demodata.Renshe, []string{"--department", "shuiwu"}, both},
+		{demodata.Gongan, []string{"--department", "shuiwu"}, both},
+		{demodata.Renshe, []string{"--outcome", "denied"}, fmt.Sprint([]uint64{denied.Receipt.Index})},
+		{demodata.Shuiwu, []string{"--item", "tax/income-certificate", "--operator", "op-0417"}, both},
+		{demodata.Shuiwu, []string{"--subject-file", subject}, both},
+		{demodata.Shuiwu, []string{"--purpose", string(q.Purpose)}, both},
+		{demodata.Renshe, []string{"--authority", consent}, fmt.Sprint([]uint64{allowed.Receipt.Index})},
+		{demodata.Renshe, []string{"--from", started.Format(time.RFC3339)}, both},
+		{demodata.Renshe, []string{"--to", started.Format(time.RFC3339)}, "[]"},
 		// Who is no party cannot find by what it may not read.
-		{demo.Gongan, []string{"--item", "tax/income-certificate"}, "[]"},
-		{demo.Gongan, []string{"--operator", "op-0417"}, "[]"},
-		{demo.Gongan, []string{"--subject-file", subject}, "[]"},
-		{demo.Gongan, []string{"--purpose", string(q.Purpose)}, "[]"},
-		{demo.Gongan, []string{"--authority", consent}, "[]"},
+		{demodata.Gongan, []string{"--item", "tax/income-certificate"}, "[]"},
+		{demodata.Gongan, []string{"--operator", "op-0417"}, "[]"},
+		{demodata.Gongan, []string{"--subject-file", subject}, "[]"},
+		{demodata.Gongan, []string{"--purpose", string(q.Purpose)}, "[]"},
+		{demodata.Gongan, []string{"--authority", consent}, "[]"},
 	} {
 		if got := fmt.Sprint(search(try.dept, try.args...)); got != try.want {
 			t.Errorf("%s searches %v: %s, want %s", try.dept, try.args, got, try.want)
 		}
 	}
-	shown, err := as(demo.Renshe, "show", fmt.Sprint(denied.Receipt.Index))
+	shown, err := as(demodata.Renshe, "show", fmt.Sprint(denied.Receipt.Index))
 	if err != nil || !strings.Contains(shown, string(exchange.DenyNoAuthority)) || !strings.Contains(shown, denied.Receipt.Entry) {
 		t.Errorf("show: %v\n%s", err, shown)
 	}
-	explainsDenial(t, func(args ...string) (string, error) { return as(demo.Renshe, args...) }, denied.Receipt.Index)
+	explainsDenial(t, func(args ...string) (string, error) { return as(demodata.Renshe, args...) },
+		denied.Receipt.Index)
 	showsWhoLooked(t, as, denied.Receipt.Index)
-	if shown, err := as(demo.Gongan, "show", fmt.Sprint(denied.Receipt.Index)); err != nil || strings.Contains(shown, "op-0417") {
+	if shown, err := as(demodata.Gongan, "show", fmt.Sprint(denied.Receipt.Index)); err != nil || strings.Contains(shown, "op-0417") {
 		t.Errorf("a node that is no party shows the detail: %v\n%s", err, shown)
 	}
 	exported(t, c, as, "--entry", fmt.Sprint(allowed.Receipt.Index), "--entry", fmt.Sprint(denied.Receipt.Index))
 	exported(t, c, as, "--subject-file", subject)
 	t.Run("with --config", func(t *testing.T) { readsLocally(t, c, subject, allowed, denied) })
 	t.Run("language", func(t *testing.T) { speaksOneLanguage(t, c, subject, denied) })
-	follows(t, func(args ...string) (string, error) { return as(demo.Renshe, args...) }, allowed)
+	follows(t, func(args ...string) (string, error) { return as(demodata.Renshe, args...) }, allowed)
 	audited(t, c, subject, allowed, denied)
 	listsNotices(t, c, allowed, q)
 	asksAFile(t, c)
@@ -119,7 +120,7 @@ func TestLedgerCommands(t *testing.T) {
 	byHand(t, c, allowed, q)
 	replaysThePast(t, c)
 	erases(t, c, as, allowed)
-	if got := fmt.Sprint(search(demo.Shuiwu, "--subject-file", subject)); got != fmt.Sprint([]uint64{denied.Receipt.Index}) {
+	if got := fmt.Sprint(search(demodata.Shuiwu, "--subject-file", subject)); got != fmt.Sprint([]uint64{denied.Receipt.Index}) {
 		t.Errorf("the subject's entries after the erasure: %s", got)
 	}
 }
@@ -154,31 +155,31 @@ func erases(t *testing.T, c nodetest.Processes, as func(exchange.Dept, ...string
 		args []string
 		want int
 	}{
-		{demo.Shuiwu, []string{"erase", at}, cli.ExitUsage},
-		{demo.Shuiwu, []string{"erase", at, "--reason", "because"}, cli.ExitUsage},
-		{demo.Shuiwu, []string{"erase", "nothing", "--reason", "request"}, cli.ExitFailed},
-		{demo.Shuiwu, []string{"erase", "0", "--reason", "request"}, cli.ExitFailed}, // no access
-		{demo.Shuiwu, []string{"erase", at, "--reason", "retention"}, cli.ExitFailed},
-		{demo.Renshe, []string{"erase", at, "--reason", "error"}, cli.ExitDenied},
-		{demo.Gongan, sign(demo.Gongan, "owner", create...), 0},
-		{demo.Gongan, sign(demo.Gongan, "security"), 0},
-		{demo.Gongan, approved(demo.Gongan, at), cli.ExitDenied}, // no party
-		{demo.Renshe, sign(demo.Renshe, "system", create...), cli.ExitFailed},
-		{demo.Renshe, sign(demo.Renshe, "owner", create...), 0},
-		{demo.Renshe, sign(demo.Renshe, "owner"), cli.ExitFailed},
-		{demo.Renshe, approved(demo.Renshe, at), cli.ExitDenied},
-		{demo.Renshe, sign(demo.Renshe, "security", create...), cli.ExitUsage},
-		{demo.Renshe, sign(demo.Renshe, "security"), 0},
-		{demo.Renshe, approved(demo.Renshe, at), 0},
-		{demo.Shuiwu, sign(demo.Shuiwu, "security", create...), 0},
-		{demo.Shuiwu, sign(demo.Shuiwu, "owner"), 0},
-		{demo.Shuiwu, approved(demo.Shuiwu, allowed.Receipt.Entry), 0},
+		{demodata.Shuiwu, []string{"erase", at}, cli.ExitUsage},
+		{demodata.Shuiwu, []string{"erase", at, "--reason", "because"}, cli.ExitUsage},
+		{demodata.Shuiwu, []string{"erase", "nothing", "--reason", "request"}, cli.ExitFailed},
+		{demodata.Shuiwu, []string{"erase", "0", "--reason", "request"}, cli.ExitFailed}, // no access
+		{demodata.Shuiwu, []string{"erase", at, "--reason", "retention"}, cli.ExitFailed},
+		{demodata.Renshe, []string{"erase", at, "--reason", "error"}, cli.ExitDenied},
+		{demodata.Gongan, sign(demodata.Gongan, "owner", create...), 0},
+		{demodata.Gongan, sign(demodata.Gongan, "security"), 0},
+		{demodata.Gongan, approved(demodata.Gongan, at), cli.ExitDenied}, // no party
+		{demodata.Renshe, sign(demodata.Renshe, "system", create...), cli.ExitFailed},
+		{demodata.Renshe, sign(demodata.Renshe, "owner", create...), 0},
+		{demodata.Renshe, sign(demodata.Renshe, "owner"), cli.ExitFailed},
+		{demodata.Renshe, approved(demodata.Renshe, at), cli.ExitDenied},
+		{demodata.Renshe, sign(demodata.Renshe, "security", create...), cli.ExitUsage},
+		{demodata.Renshe, sign(demodata.Renshe, "security"), 0},
+		{demodata.Renshe, approved(demodata.Renshe, at), 0},
+		{demodata.Shuiwu, sign(demodata.Shuiwu, "security", create...), 0},
+		{demodata.Shuiwu, sign(demodata.Shuiwu, "owner"), 0},
+		{demodata.Shuiwu, approved(demodata.Shuiwu, allowed.Receipt.Entry), 0},
 	} {
 		if code, text := erase(try.dept, try.args...); code != try.want {
 			t.Errorf("%s erases %v: exit code %d, want %d: %s", try.dept, try.args, code, try.want, text)
 		}
 	}
-	if shown, err := as(demo.Shuiwu, "show", at); err != nil || strings.Contains(shown, "op-0417") || !strings.Contains(shown, "reason: request") {
+	if shown, err := as(demodata.Shuiwu, "show", at); err != nil || strings.Contains(shown, "op-0417") || !strings.Contains(shown, "reason: request") {
 		t.Errorf("an erased entry: %v\n%s", err, shown)
 	}
 }
@@ -186,7 +187,7 @@ func erases(t *testing.T, c nodetest.Processes, as func(exchange.Dept, ...string
 // exported has both parties export the two accesses about a person, named or searched for: none is left out.
 func exported(t *testing.T, c nodetest.Processes, as func(exchange.Dept, ...string) (string, error), what ...string) {
 	t.Helper()
-	for _, dept := range []exchange.Dept{demo.Shuiwu, demo.Renshe} {
+	for _, dept := range []exchange.Dept{demodata.Shuiwu, demodata.Renshe} {
 		file := filepath.Join(t.TempDir(), "evidence.zip")
 		if _, err := as(dept, append([]string{"export", "--out", file}, what...)...); err != nil {
 			t.Fatal(err)
@@ -215,10 +216,10 @@ func explainsDenial(t *testing.T, run func(...string) (string, error), at uint64
 // has opened something.
 func showsWhoLooked(t *testing.T, as func(exchange.Dept, ...string) (string, error), opened uint64) {
 	t.Helper()
-	for dept, want := range map[exchange.Dept]bool{demo.Renshe: true, demo.Gongan: false} {
+	for dept, want := range map[exchange.Dept]bool{demodata.Renshe: true, demodata.Gongan: false} {
 		var found []exchange.LedgerRow
 		wait.Until(t, "the audited read is listed", func() bool {
-			out, err := as(dept, "search", "--kind", "view", "--department", string(demo.Renshe), "-o", "json")
+			out, err := as(dept, "search", "--kind", "view", "--department", string(demodata.Renshe), "-o", "json")
 			var page struct{ Entries []exchange.LedgerRow }
 			if err != nil || json.Unmarshal([]byte(out), &page) != nil {
 				t.Fatalf("%v: %s", err, out)
@@ -289,7 +290,7 @@ func audited(t *testing.T, c nodetest.Processes, subject string, asked ...exchan
 	t.Helper()
 	dir := t.TempDir()
 	files, until := map[exchange.Dept]string{}, time.Now().Format(time.RFC3339Nano)
-	for _, dept := range []exchange.Dept{demo.Shuiwu, demo.Renshe} {
+	for _, dept := range []exchange.Dept{demodata.Shuiwu, demodata.Renshe} {
 		files[dept] = filepath.Join(dir, string(dept))
 		if out, err := exec.CommandContext(t.Context(), bin(t, "xinqiao"), "ledger", "disclose", "--config", c.Site(dept).Config,
 			"--since", "2020-01-01T00:00:00+08:00", "--out", files[dept]).CombinedOutput(); err != nil {
@@ -301,7 +302,7 @@ func audited(t *testing.T, c nodetest.Processes, subject string, asked ...exchan
 		from   []exchange.Dept
 		exit   int
 		silent string
-	}{{[]exchange.Dept{demo.Shuiwu, demo.Renshe}, 0, "[]"}, {[]exchange.Dept{demo.Renshe}, cli.ExitUnverified, "[shuiwu]"}} {
+	}{{[]exchange.Dept{demodata.Shuiwu, demodata.Renshe}, 0, "[]"}, {[]exchange.Dept{demodata.Renshe}, cli.ExitUnverified, "[shuiwu]"}} {
 		args := []string{"ledger", "audit", "-o", "json", "--trust", filepath.Join(c.Dir, "trust.json"), "--keyring", own("keys.xq"),
 			"--passphrase-file", own("passphrase"), "--enc-cert", own("enc.pem"), "--subject-file", subject,
 			"--from", "2020-01-01T00:00:00+08:00", "--to", until}
@@ -337,11 +338,11 @@ func replaysThePast(t *testing.T, c nodetest.Processes) {
 	for i, by := range []exchange.Operator{"op-0417", "op-0502"} {
 		var err error
 		q.Operator = by
-		if asked[i], err = c.Client(demo.Renshe).Ask(t.Context(), "past-"+string(by), q); err != nil {
+		if asked[i], err = c.Client(demodata.Renshe).Ask(t.Context(), "past-"+string(by), q); err != nil {
 			t.Fatal(err)
 		}
 	}
-	config := c.Site(demo.Shuiwu).Config
+	config := c.Site(demodata.Shuiwu).Config
 	rules, draft := filepath.Join(filepath.Dir(config), "rules"), t.TempDir()
 	if out, code := runPolicy(t, "replay", "--config", config, rules); code != 0 || !strings.Contains(out, " 0 would change") {
 		t.Errorf("the present rules: exit %d: %s", code, out)
@@ -361,7 +362,7 @@ func replaysThePast(t *testing.T, c nodetest.Processes) {
 		writeFile(t, name, strings.ReplaceAll(string(b), "roles: [case_handler]}", "roles: [reviewer]}"))
 	}
 	out, code := runPolicy(t, "replay", "--config", config, "--days", "1", "-o", "json", draft)
-	var all node.Replayed
+	var all admin.Replayed
 	if err := json.Unmarshal([]byte(out), &all); err != nil || code != 0 {
 		t.Fatalf("exit %d, %v: %s", code, err, out)
 	}
@@ -376,7 +377,7 @@ func replaysThePast(t *testing.T, c nodetest.Processes) {
 		t.Errorf("entries %d and %d: %s", asked[0].Receipt.Index, asked[1].Receipt.Index, out)
 	}
 	out, code = runPolicy(t, "replay", "--config", config, draft)
-	if code != 0 || !strings.Contains(out, string(demo.IncomeCertificate)) || !strings.Contains(out, "XQ-DENY-OPERATOR") {
+	if code != 0 || !strings.Contains(out, string(demodata.IncomeCertificate)) || !strings.Contains(out, "XQ-DENY-OPERATOR") {
 		t.Errorf("exit %d: %s", code, out)
 	}
 	writeFile(t, filepath.Join(draft, "more.yaml"), "rule: [")

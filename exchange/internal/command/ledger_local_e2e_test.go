@@ -15,7 +15,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -33,7 +33,7 @@ func onTerminal(t *testing.T, command string, env ...string) string {
 
 // speaksOneLanguage checks that the environment selects the language of the output, but not that of a notice.
 func speaksOneLanguage(t *testing.T, c nodetest.Processes, subject string, denied exchange.Answer) {
-	site := c.Site(demo.Renshe)
+	site := c.Site(demodata.Renshe)
 	program := bin(t, "xinqiao")
 	piped := func(command string, env ...string) string {
 		t.Helper()
@@ -54,8 +54,8 @@ func speaksOneLanguage(t *testing.T, c nodetest.Processes, subject string, denie
 	}
 	notice := fmt.Sprintf("%s consent notice --node %s --ca %s/web-ca.pem --token-file %s/token --subject-file %s "+
 		"--provider minzheng --matter 000725001000 --case ZJ-1 --purpose housing-eligibility "+
-		"--view civil/marriage-record:marital_status", program, c.Site(demo.Zhujian).URL, c.Dir,
-		filepath.Dir(c.Site(demo.Zhujian).Config), subject)
+		"--view civil/marriage-record:marital_status", program, c.Site(demodata.Zhujian).URL, c.Dir,
+		filepath.Dir(c.Site(demodata.Zhujian).Config), subject)
 	for flag, want := range map[string]bool{"": true, " --lang en": false} {
 		out := onTerminal(t, notice+flag, "XINQIAO_LANG=en", "LANG=en_US.UTF-8")
 		if strings.Contains(out, "撤回") != want {
@@ -86,7 +86,7 @@ func readsLocally(t *testing.T, c nodetest.Processes, subject string, allowed, d
 			}
 		}
 	}
-	api := commandsOf(t, c, demo.Renshe)
+	api := commandsOf(t, c, demodata.Renshe)
 	day := func(offset int) string {
 		return denied.Receipt.Time.In(exchange.Zone()).AddDate(0, 0, offset).Format(time.DateOnly)
 	}
@@ -95,7 +95,7 @@ func readsLocally(t *testing.T, c nodetest.Processes, subject string, allowed, d
 		"--from " + day(0) + " --to " + day(0): true, "--from " + day(1): false, "--to " + day(-1): false,
 	} {
 		args := append([]string{"search", "--kind", "access", "-o", "json"}, strings.Fields(filters)...)
-		got, _ := local(demo.Renshe, 0, args...)
+		got, _ := local(demodata.Renshe, 0, args...)
 		if want := api(0, append([]string{"ledger"}, args...)...); got != want {
 			t.Errorf("%s:\n%s\nthe API gives:\n%s", filters, got, want)
 		}
@@ -103,21 +103,21 @@ func readsLocally(t *testing.T, c nodetest.Processes, subject string, allowed, d
 			t.Errorf("%s: want the denial: %v\n%s", filters, found, got)
 		}
 	}
-	_, note := local(demo.Gongan, 0, "search", "--subject-file", subject)
+	_, note := local(demodata.Gongan, 0, "search", "--subject-file", subject)
 	has(note, "Only this department's accesses were searched")
 
 	for _, answer := range []exchange.Answer{allowed, denied} {
-		shown, _ := local(demo.Renshe, 0, "show", answer.ID)
+		shown, _ := local(demodata.Renshe, 0, "show", answer.ID)
 		has(shown, answer.Receipt.Entry, "op-0417")
 		has(api(0, "ledger", "show", answer.ID), answer.Receipt.Entry)
 	}
-	shown, _ := local(demo.Shuiwu, 0, "show", denied.Receipt.Entry)
+	shown, _ := local(demodata.Shuiwu, 0, "show", denied.Receipt.Entry)
 	has(shown, string(exchange.DenyNoAuthority))
-	_, refusal := local(demo.Gongan, cli.ExitFailed, "show", denied.ID)
+	_, refusal := local(demodata.Gongan, cli.ExitFailed, "show", denied.ID)
 	has(refusal, "only the requester's node knows")
 
 	file := filepath.Join(t.TempDir(), "accesses.zip")
-	local(demo.Shuiwu, 0, "export", "--subject-file", subject, "--out", file)
+	local(demodata.Shuiwu, 0, "export", "--subject-file", subject, "--out", file)
 	if code, out := verified(t, file, filepath.Join(c.Dir, "trust.json")); code != 0 {
 		t.Errorf("xqverify: exit code %d\n%s", code, out)
 	}
@@ -125,22 +125,22 @@ func readsLocally(t *testing.T, c nodetest.Processes, subject string, allowed, d
 	if err != nil {
 		t.Fatal(err)
 	}
-	local(demo.Shuiwu, 0, "search", "--outcome", "no_record")
-	c.Sync(t, demo.Shuiwu)
-	reads, _ := local(demo.Shuiwu, 0, "search", "--kind", "view", "--operator", me.Username)
+	local(demodata.Shuiwu, 0, "search", "--outcome", "no_record")
+	c.Sync(t, demodata.Shuiwu)
+	reads, _ := local(demodata.Shuiwu, 0, "search", "--kind", "view", "--operator", me.Username)
 	has(reads, "search outcome=no_record", fmt.Sprint("show entry=", denied.Receipt.Index), "export entry=")
-	reads, _ = local(demo.Shuiwu, 0, "search", "--kind", "view", "--subject-file", subject)
+	reads, _ = local(demodata.Shuiwu, 0, "search", "--kind", "view", "--subject-file", subject)
 	has(reads, "person=", me.Username)
 
 	mistyped := filepath.Join(t.TempDir(), "mistyped")
 	writeFile(t, mistyped, "99010219900101001")
-	_, refusal = local(demo.Shuiwu, cli.ExitFailed, "search", "--subject-file", mistyped)
+	_, refusal = local(demodata.Shuiwu, cli.ExitFailed, "search", "--subject-file", mistyped)
 	has(refusal, "not a valid citizen number")
 	writeFile(t, mistyped, "\n")
-	local(demo.Shuiwu, cli.ExitUsage, "search", "--subject-file", mistyped)
+	local(demodata.Shuiwu, cli.ExitUsage, "search", "--subject-file", mistyped)
 
-	piped, _ := local(demo.Renshe, 0, "search", "--outcome", "denied")
+	piped, _ := local(demodata.Renshe, 0, "search", "--outcome", "denied")
 	has(piped, "COSIGNED\n")
-	has(onTerminal(t, bin(t, "xinqiao")+" ledger search --outcome denied --config "+c.Site(demo.Renshe).Config),
+	has(onTerminal(t, bin(t, "xinqiao")+" ledger search --outcome denied --config "+c.Site(demodata.Renshe).Config),
 		"PURPOSE", "CASE", "DENIAL", string(exchange.DenyNoAuthority))
 }

@@ -15,7 +15,7 @@ import (
 
 	"xinqiao/crypto/rfc3161/tsatest"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -51,7 +51,7 @@ func (h *handmade) exportsStamps(t *testing.T) {
 	writeFile(t, filepath.Join(h.dir, "tsa-root.pem"), string(authority.Root))
 	writeFile(t, filepath.Join(h.dir, "gongan", "tsa-root.pem"), string(authority.Root))
 	writeFile(t, filepath.Join(h.dir, config), read(t, filepath.Join(h.dir, config))+blocks("yaml"))
-	h.restart(demo.Gongan)
+	h.restart(demodata.Gongan)
 	wait.For(t, "a range is stamped", func() error {
 		_, err := h.try(export("range.zip", "range.stamp")...)
 		return err
@@ -98,9 +98,9 @@ func (h *handmade) exportsStamps(t *testing.T) {
 	doctorSays(server.Listener.Addr().String() + ", 20") // the authority, and the time of its stamp
 	doctorSays("timestamps.url, ")                       // the authority's certificate expires soon
 	server.Close()
-	h.restart(demo.Gongan)
+	h.restart(demodata.Gongan)
 	doctorSays("the time-stamping authority is unavailable")
-	metrics, err := h.get(demo.Gongan, "/metrics")
+	metrics, err := h.get(demodata.Gongan, "/metrics")
 	for _, want := range []string{"timestamps_failing 1", `timestamps_failures_total{cause="unreachable"} 1`} {
 		if !strings.Contains(metrics, "\nxinqiao_"+want+"\n") {
 			t.Errorf("the metrics lack %s: %v", want, err)

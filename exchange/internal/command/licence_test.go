@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/licencetable"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -32,7 +33,7 @@ func licensesByHand(t *testing.T, c nodetest.Processes) {
 	writeFile(t, name, strings.Replace(example, "YYYY-MM-DD", time.Now().AddDate(1, 0, 0).Format(time.DateOnly), 1))
 	as := func(want int, args ...string) (l exchange.Licence) {
 		t.Helper()
-		code, out := exits(t, "xinqiao", append([]string{"licence", args[0], "--config", c.Site(demo.Minzheng).Config, "-o", "json"}, args[1:]...)...)
+		code, out := exits(t, "xinqiao", append([]string{"licence", args[0], "--config", c.Site(demodata.Minzheng).Config, "-o", "json"}, args[1:]...)...)
 		if code != want {
 			t.Fatalf("licence %v: exit code %d, want %d: %s", args, code, want, out)
 		}
@@ -64,7 +65,7 @@ func licensesByHand(t *testing.T, c nodetest.Processes) {
 	}
 	as(cli.ExitFailed, "resume", second.ID, "--reason", "error")
 	importsLicences(t, c)
-	if code, out := exits(t, "xinqiao", "licence", "lapsing", "--config", c.Site(demo.Minzheng).Config); code != 0 || strings.Contains(out, first.ID) {
+	if code, out := exits(t, "xinqiao", "licence", "lapsing", "--config", c.Site(demodata.Minzheng).Config); code != 0 || strings.Contains(out, first.ID) {
 		t.Errorf("lapsing: %d %s", code, out)
 	}
 }
@@ -80,8 +81,8 @@ func importsLicences(t *testing.T, c nodetest.Processes) {
 	bad := demo.Unmarried().ID + ",W2,03/04/2027,某某,1,1450\r\n" + demo.Husband().ID + ",W3,,某某,一,\"1,45\"\r\n" + "9.9E+17,W4,,某某,1,1450\r\n" + demo.Wife().ID + ",W5\r\n"
 	run := func(want int, flags ...string) (rows []licencetable.Row) {
 		t.Helper()
-		code, out := exits(t, "xinqiao", append([]string{"licence", "import", name, "--item", string(demo.AssistanceCertificate), "--type", "11990100MB1A000221001",
-			"--config", c.Site(demo.Minzheng).Config, "-o", "json"}, flags...)...)
+		code, out := exits(t, "xinqiao", append([]string{"licence", "import", name, "--item", string(demodata.AssistanceCertificate), "--type", "11990100MB1A000221001",
+			"--config", c.Site(demodata.Minzheng).Config, "-o", "json"}, flags...)...)
 		if code != want {
 			t.Fatalf("%v: exit code %d, want %d: %s", flags, code, want, out)
 		}
@@ -97,7 +98,7 @@ func importsLicences(t *testing.T, c nodetest.Processes) {
 	unissued := func(flags ...string) (kinds string, ids []string) {
 		t.Helper()
 		code, out := exits(t, "xinqiao", append([]string{"licence", "refused", "-o", "json",
-			"--config", c.Site(demo.Minzheng).Config}, flags...)...)
+			"--config", c.Site(demodata.Minzheng).Config}, flags...)...)
 		var list []exchange.Withheld
 		if err := json.Unmarshal([]byte(out), &list); err != nil || code != 0 {
 			t.Fatalf("exit code %d, %v: %s", code, err, out)

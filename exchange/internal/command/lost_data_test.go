@@ -13,7 +13,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -41,21 +41,21 @@ func (h *handmade) awaitWaiting(dept exchange.Dept, voters string) {
 func TestMajorityLosesData(t *testing.T) {
 	t.Parallel()
 	h := foundByHand(t)
-	h.kill(demo.Gongan)
-	put := h.backup(demo.Gongan)
-	h.serve(demo.Gongan)
-	h.ready(demo.Gongan)
+	h.kill(demodata.Gongan)
+	put := h.backup(demodata.Gongan)
+	h.serve(demodata.Gongan)
+	h.ready(demodata.Gongan)
 	h.cosignsWithoutZhujian()
-	gongan := h.processes[demo.Gongan]
+	gongan := h.processes[demodata.Gongan]
 	noError(t, errors.Join(gongan.Process.Signal(syscall.SIGTERM), awaitExit(t, gongan)))
-	h.kill(demo.Minzheng)
+	h.kill(demodata.Minzheng)
 	put()
 
 	const config = "zhujian/node.yaml"
 	serve, join := []string{"serve", "--config", config}, []string{"join", "--config", config, "--offline"}
 	noError(t, os.Remove(filepath.Join(h.dir, "zhujian/data/ledger.db")))
 	h.says("is the volume with the data directory mounted?", serve...)
-	h.empty(demo.Zhujian)
+	h.empty(demodata.Zhujian)
 	h.says("xinqiao rejoin", serve...)
 	h.says("xinqiao rejoin", join...)
 	h.says("存放数据目录的卷是否已挂载", append(serve, "--lang", "zh")...)
@@ -74,16 +74,16 @@ func TestMajorityLosesData(t *testing.T) {
 	h.run(join...)
 	h.run("rejoin", "--config", config)
 
-	h.serve(demo.Gongan)
-	h.serve(demo.Zhujian)
-	h.awaitWaiting(demo.Gongan, "gongan, zhujian")
+	h.serve(demodata.Gongan)
+	h.serve(demodata.Zhujian)
+	h.awaitWaiting(demodata.Gongan, "gongan, zhujian")
 	standing := h.run("member", "list", "--config", "gongan/node.yaml", "-o", "json")
 	writeFile(t, filepath.Join(h.dir, "gongan.json"), standing)
-	h.kill(demo.Zhujian)
-	h.kill(demo.Gongan)
+	h.kill(demodata.Zhujian)
+	h.kill(demodata.Gongan)
 	h.run("member", "recover", "--lost", "minzheng", "--lost", "zhujian", "--standing", "gongan.json", "--withdraw",
 		"--reason", "two disks", "--keyring", "authority/keys.xq", "--out", "recovery.xq")
 	h.run("recover", "--config", "gongan/node.yaml", "recovery.xq")
-	h.serve(demo.Gongan)
+	h.serve(demodata.Gongan)
 	untilLogged(t, filepath.Join(h.dir, "gongan", "node.log"), "the authority has recovered the ledger")
 }

@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/core/seal/sealtest"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -25,10 +26,10 @@ import (
 func TestMattersAndDepositsByHand(t *testing.T) {
 	t.Parallel()
 	c := nodetest.New(t)
-	c.Start(t, demo.Gongan, demo.Minzheng, demo.Renshe, demo.Shuiwu)
+	c.Start(t, demodata.Gongan, demodata.Minzheng, demodata.Renshe, demodata.Shuiwu)
 	c.Ready(t)
 	in := func(name ...string) string {
-		return filepath.Join(append([]string{c.NodeDir(demo.Renshe)}, name...)...)
+		return filepath.Join(append([]string{c.NodeDir(demodata.Renshe)}, name...)...)
 	}
 	run := func(code int, want string, args ...string) string {
 		t.Helper()
@@ -74,7 +75,7 @@ func TestMattersAndDepositsByHand(t *testing.T) {
 
 	deposit := func(code int, want string, args ...string) string {
 		t.Helper()
-		return run(code, want, slices.Concat([]string{"deposit"}, args, []string{"--node", c.Site(demo.Renshe).URL,
+		return run(code, want, slices.Concat([]string{"deposit"}, args, []string{"--node", c.Site(demodata.Renshe).URL,
 			"--ca", filepath.Join(c.Dir, "web-ca.pem"), "--token-file", in("token")})...)
 	}
 	writeFile(t, in("who"), "\ufeffpassport:FRA:TEST12AB34567 1990-01-31\r\n")

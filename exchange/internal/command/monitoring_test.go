@@ -22,7 +22,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger/buildinfo"
@@ -39,8 +40,8 @@ func TestMonitoring(t *testing.T) {
 	n := nodetest.BootstrapTLS13(t)
 	export := attachIncomeExport(t, n)
 	c := nodetest.StartProcesses(t, n, bin(t, "xinqiao"))
-	const victim = demo.Gongan
-	central, own := startPrometheus(t, c, c.Sites...), startPrometheus(t, c, c.Site(demo.Renshe))
+	const victim = demodata.Gongan
+	central, own := startPrometheus(t, c, c.Sites...), startPrometheus(t, c, c.Site(demodata.Renshe))
 	central.await(fmt.Sprintf(`count(xinqiao_build_info{version=%q, commit!="", go!="", engine!=""}) == %d`,
 		buildinfo.Version, len(c.Sites)))
 	own.await(fmt.Sprintf("sum(xinqiao_member_up) == %d", len(c.Sites)-1))
@@ -91,8 +92,8 @@ func TestMonitoring(t *testing.T) {
 // checkSourceFaults has the export of shuiwu become unreadable, empty and whole again, while renshe asks for it.
 func checkSourceFaults(t *testing.T, c nodetest.Processes, central prometheus, export string) {
 	t.Helper()
-	const item = `node="shuiwu", item="` + string(demo.IncomeCertificate) + `"`
-	config, err := node.Load(c.Site(demo.Shuiwu).Config)
+	const item = `node="shuiwu", item="` + string(demodata.IncomeCertificate) + `"`
+	config, err := host.Load(c.Site(demodata.Shuiwu).Config)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -112,7 +113,7 @@ func checkSourceFaults(t *testing.T, c nodetest.Processes, central prometheus, e
 	load("no,such,columns\n1,2,3\n")
 	answered := make(chan error, 1)
 	go func() { // the client retries until the source works again
-		_, err := c.Client(demo.Renshe).Ask(t.Context(), "question-third", q)
+		_, err := c.Client(demodata.Renshe).Ask(t.Context(), "question-third", q)
 		answered <- err
 	}()
 	central.awaitPanel("exchange/Data sources", `node="shuiwu"`, "DOWN")
@@ -125,7 +126,7 @@ func checkSourceFaults(t *testing.T, c nodetest.Processes, central prometheus, e
 	load(incomeHeader + "\n")
 	central.awaitPanel("exchange/Data sources", `node="shuiwu"`, "HELD")
 	central.awaitPanel("exchange/Held or failing items", item, "HELD")
-	central.await(`ALERTS{alertname="XinqiaoSourceHeld", item="` + string(demo.IncomeCertificate) + `"}`)
+	central.await(`ALERTS{alertname="XinqiaoSourceHeld", item="` + string(demodata.IncomeCertificate) + `"}`)
 
 	load(string(rows))
 	if err := <-answered; err != nil {
@@ -145,7 +146,7 @@ func attachIncomeExport(t *testing.T, n *demo.Network) string {
 	}
 	columns := strings.Split(incomeHeader, ",")
 	rows := incomeHeader + "\n"
-	for _, r := range people.Records(demo.Shuiwu)[:3] {
+	for _, r := range people.Records(demodata.Shuiwu)[:3] {
 		var cells []string
 		for _, column := range columns {
 			cells = append(cells, r.Value(exchange.Field(column)))
@@ -158,13 +159,13 @@ func attachIncomeExport(t *testing.T, n *demo.Network) string {
 	for _, column := range columns {
 		fields = append(fields, column+": "+column)
 	}
-	config, err := os.ReadFile(n.Site(demo.Shuiwu).Config)
+	config, err := os.ReadFile(n.Site(demodata.Shuiwu).Config)
 	if err != nil {
 		t.Fatal(err)
 	}
-	writeFile(t, n.Site(demo.Shuiwu).Config, fmt.Sprintf("%s\nsources: {exports: {tables: {dir: %q, items: "+
+	writeFile(t, n.Site(demodata.Shuiwu).Config, fmt.Sprintf("%s\nsources: {exports: {tables: {dir: %q, items: "+
 		"{%s: {about: person, file: income.csv, subject: id_no, fields: {%s}}}}}}\n",
-		config, filepath.Dir(export), demo.IncomeCertificate, strings.Join(fields, ", ")))
+		config, filepath.Dir(export), demodata.IncomeCertificate, strings.Join(fields, ", ")))
 	return export
 }
 

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -18,13 +18,13 @@ import (
 func listsNotices(t *testing.T, c nodetest.Processes, answer exchange.Answer, q exchange.Question) {
 	t.Helper()
 	listsConsents(t, c)
-	config := c.Site(demo.Renshe).Config
+	config := c.Site(demodata.Renshe).Config
 	code, said := exits(t, "xinqiao", "notice", "list", "--config", config, "-o", "json")
-	var page node.NoticePage
+	var page admin.NoticePage
 	if err := json.Unmarshal([]byte(said), &page); err != nil || code != 0 || len(page.Notices) != 1 {
 		t.Fatalf("exit code %d, %v: %s", code, err, said)
 	}
-	if n := page.Notices[0]; n.Exchange != answer.ID || n.Index != answer.Receipt.Index || n.Holder != demo.Shuiwu || n.State != exchange.NoticeDue {
+	if n := page.Notices[0]; n.Exchange != answer.ID || n.Index != answer.Receipt.Index || n.Holder != demodata.Shuiwu || n.State != exchange.NoticeDue {
 		t.Errorf("the notice about entry %d: %+v", answer.Receipt.Index, n)
 	}
 	if code, table := exits(t, "xinqiao", "notice", "list", "--config", config); code != 0 || !strings.Contains(table, answer.ID) || strings.Contains(said+table, q.Subject.ID) {
@@ -39,7 +39,7 @@ func listsNotices(t *testing.T, c nodetest.Processes, answer exchange.Answer, q 
 // people have denied and about which they were not asked yet.
 func listsConsents(t *testing.T, c nodetest.Processes) {
 	t.Helper()
-	config := c.Site(demo.Renshe).Config
+	config := c.Site(demodata.Renshe).Config
 	for verb, column := range map[string]string{"denied": "OF ALL", "unasked": "ASK BY"} {
 		if code, said := exits(t, "xinqiao", "notice", verb, "--config", config); code != 0 || !strings.Contains(said, column) {
 			t.Errorf("%s: exit code %d: %s", verb, code, said)

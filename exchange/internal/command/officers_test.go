@@ -11,12 +11,13 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
 // twoOfficersCommands has the demo's register of parents block one, lift the block, and act as a court.
 func twoOfficersCommands(t *testing.T, c nodetest.Processes, keys map[exchange.Operator]string) {
-	site := c.Site(demo.Weijian)
+	site := c.Site(demodata.Weijian)
 	file := func(text string) string {
 		path := filepath.Join(t.TempDir(), "file")
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {

@@ -14,9 +14,9 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
+	"xinqiao/exchange/internal/command/internal/ca"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
-	"xinqiao/exchange/internal/command/internal/pki"
 )
 
 // runPKI runs `xinqiao pki …` in this process.
@@ -187,7 +187,7 @@ func TestPKIPassphraseFromEnvironment(t *testing.T) {
 	}
 	t.Setenv("XINQIAO_PASSPHRASE", "secret")
 	mustPKI(t, args...)
-	if _, err := keyring.Open(filepath.Join(dir, "ca", pki.KeyringFile), []byte("secret"), gm.Emmansun()); err != nil {
+	if _, err := keyring.Open(filepath.Join(dir, "ca", ca.KeyringFile), []byte("secret"), gm.Emmansun()); err != nil {
 		t.Error(err)
 	}
 	mustPKI(t, "issue", "--ca", filepath.Join(dir, "ca"), "--dept", "minzheng", "--keyring", filepath.Join(dir, "k"), "--out", dir)

@@ -10,8 +10,8 @@ import (
 
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/pki"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/policy/rule"
 )
@@ -30,7 +30,7 @@ func runPolicy(t *testing.T, args ...string) (string, int) {
 func TestPolicyCommands(t *testing.T) {
 	t.Parallel()
 	n := nodetest.Bootstrap(t)
-	config := n.Site(demo.Minzheng).Config
+	config := n.Site(demodata.Minzheng).Config
 	policy := func(args ...string) (string, int) { return runPolicy(t, args...) }
 	rules := filepath.Join(filepath.Dir(config), "rules")
 	draft := func(replace ...string) string {
@@ -63,7 +63,7 @@ func TestPolicyCommands(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &d); err != nil || code != 0 {
 		t.Fatalf("exit %d, %v: %s", code, err, out)
 	}
-	if len(d.Gained) != 0 || len(d.Lost) != 4 || d.Lost[0].Basis != "statutory_duty" || d.Lost[0].Requester != demo.Zhujian {
+	if len(d.Gained) != 0 || len(d.Lost) != 4 || d.Lost[0].Basis != "statutory_duty" || d.Lost[0].Requester != demodata.Zhujian {
 		t.Errorf("without the statutory basis: %+v", d)
 	}
 	relaxed := draft("per_case: 10", "per_case: 1000", "P30D", "P365D")
@@ -79,7 +79,7 @@ func TestPolicyCommands(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &can); err != nil || code != 0 || len(can) != 31 {
 		t.Errorf("exit %d, %v, %d accesses", code, err, len(can))
 	}
-	standing, err := node.FoundingStanding(filepath.Join(n.Dir, pki.GenesisFile))
+	standing, err := governance.FoundingStanding(filepath.Join(n.Dir, pki.GenesisFile))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,7 +102,7 @@ func TestPolicyCommands(t *testing.T) {
 		t.Errorf("what changes in the restrictions: exit %d: %s", code, out)
 	}
 	far := standing
-	far.Rules = &node.RuleStanding{Baseline: standing.Rules.Baseline, Bundles: map[rule.Kind]node.HeldBundle{rule.KindRules: {Serial: 999}}}
+	far.Rules = &governance.RuleStanding{Baseline: standing.Rules.Baseline, Bundles: map[rule.Kind]governance.HeldBundle{rule.KindRules: {Serial: 999}}}
 	writeFile(t, stood, string(mustJSON(t, far)))
 	if out, code := policy("sign", "--config", config, "--standing", stood, next); code != 0 || !strings.Contains(out, "WARNING") || !strings.Contains(out, "1000") {
 		t.Errorf("a version far ahead: exit %d: %s", code, out)

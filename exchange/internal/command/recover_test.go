@@ -20,8 +20,9 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
@@ -36,7 +37,7 @@ type people struct {
 
 func (p *people) config(dept exchange.Dept) string { return p.c.Site(dept).Config }
 func (p *people) data(dept exchange.Dept) string {
-	cfg, err := node.Load(p.config(dept))
+	cfg, err := host.Load(p.config(dept))
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -84,7 +85,7 @@ func (p *people) standing(dept exchange.Dept, leaderless bool) string {
 	path := filepath.Join(p.d, string(dept)+".json")
 	wait.For(p.t, string(dept)+" has no leader", func() error {
 		out := p.must("member", "list", "--config", p.config(dept), "-o", "json")
-		s, err := node.ReadStanding([]byte(out))
+		s, err := governance.ReadStanding([]byte(out))
 		if err != nil {
 			p.t.Fatal(err)
 		}
@@ -98,17 +99,17 @@ func (p *people) standing(dept exchange.Dept, leaderless bool) string {
 }
 
 // forge signs changes on a standing with any key, as of any time.
-func (p *people) forge(standing string, key ledger.Signer, at time.Time, change func(*node.Standing, []ledger.FactChange)) string {
+func (p *people) forge(standing string, key ledger.Signer, at time.Time, change func(*governance.Standing, []ledger.FactChange)) string {
 	p.t.Helper()
 	b, err := os.ReadFile(standing)
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	s, err := node.ReadStanding(b)
+	s, err := governance.ReadStanding(b)
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	s, changes, err := node.RecoveryOf([]node.Standing{s}, node.Lost{Voters: []exchange.Dept{demo.Minzheng, demo.Gongan}, Reason: "forged"})
+	s, changes, err := governance.RecoveryOf([]governance.Standing{s}, governance.Lost{Voters: []exchange.Dept{demodata.Minzheng, demodata.Gongan}, Reason: "forged"})
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -123,8 +124,8 @@ func (p *people) forge(standing string, key ledger.Signer, at time.Time, change 
 }
 
 // edit changes the recovery that is signed.
-func edit(t *testing.T, f func(*ledger.Recovery)) func(*node.Standing, []ledger.FactChange) {
-	return func(_ *node.Standing, changes []ledger.FactChange) {
+func edit(t *testing.T, f func(*ledger.Recovery)) func(*governance.Standing, []ledger.FactChange) {
+	return func(_ *governance.Standing, changes []ledger.FactChange) {
 		r, err := ledger.DecodeRecovery(changes[0].Content)
 		if err != nil {
 			t.Fatal(err)
@@ -161,8 +162,8 @@ func TestRecoverLostMajority(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 240*time.Second)
 	defer cancel()
 	before := askUntil(ctx, t, c, "question-before", subsidy(t, c, 1))
-	awaitCosignatures(t, c, demo.Minzheng, demo.Gongan)
-	healthy := p.standing(demo.Zhujian, false)
+	awaitCosignatures(t, c, demodata.Minzheng, demodata.Gongan)
+	healthy := p.standing(demodata.Zhujian, false)
 	lost := []string{"--lost", "minzheng", "--lost", "gongan", "--reason", "机房失火"}
 	signed := func(standing string, more ...string) int {
 		_, code := p.sign(append(append([]string{"member", "recover", "--standing", standing, "--out", "recovery.xq"}, lost...), more...)...)
@@ -171,7 +172,7 @@ func TestRecoverLostMajority(t *testing.T) {
 	if signed(healthy) != cli.ExitDenied {
 		t.Error("a ledger with a leader is recovered")
 	}
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Gongan} {
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Gongan} {
 		if _, err := rowAt(t, c, dept, before.Receipt.Index); err != nil {
 			t.Fatal(err)
 		}
@@ -182,7 +183,7 @@ func TestRecoverLostMajority(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	standing := p.standing(demo.Zhujian, true)
+	standing := p.standing(demodata.Zhujian, true)
 	for what, args := range map[string][]string{
 		"one voter neither lost nor heard": {"--lost", "minzheng"},
 		"one lost that has no vote":        {"--lost", "minzheng", "--lost", "gongan", "--lost", "weijian"},
@@ -196,40 +197,41 @@ func TestRecoverLostMajority(t *testing.T) {
 	if code := signed(standing); code != 0 {
 		t.Fatalf("member recover exits with %d", code)
 	}
-	config := p.config(demo.Zhujian)
+	config := p.config(demodata.Zhujian)
 	if _, code := p.run("recover", "--config", config, "recovery.xq"); code != cli.ExitFailed {
 		t.Error("a node that runs is recovered")
 	}
-	stop(t, c, demo.Zhujian)
+	stop(t, c, demodata.Zhujian)
 	p.refusedRecoveries(standing)
 	p.must("recover", "--config", config, "recovery.xq", "-o", "json")
 	p.must("recover", "--config", config, "recovery.xq") // interrupted, and again
-	if err := c.Start(demo.Zhujian); err != nil {
+	if err := c.Start(demodata.Zhujian); err != nil {
 		t.Fatal(err)
 	}
 	c.Ready(t)
 
 	after := askUntil(ctx, t, c, "question-after", subsidy(t, c, 2))
 	p.proven(before.Receipt.Index, after.Receipt.Index)
-	if row, err := rowAt(t, c, demo.Weijian, before.Receipt.Index); err != nil || row.Entry != before.Receipt.Entry {
+	if row, err := rowAt(t, c, demodata.Weijian, before.Receipt.Index); err != nil ||
+		row.Entry != before.Receipt.Entry {
 		t.Errorf("what was acknowledged before is %+v, %v", row, err)
 	}
-	rows, _, err := c.Client(demo.Weijian).Search(ctx, exchange.LedgerQuery{Kind: "recovery", Page: exchange.Page{Limit: 10}})
+	rows, _, err := c.Client(demodata.Weijian).Search(ctx, exchange.LedgerQuery{Kind: "recovery", Page: exchange.Page{Limit: 10}})
 	if err != nil || len(rows) != 1 || rows[0].Author != exchange.Authority || rows[0].Index <= before.Receipt.Index || rows[0].Index >= after.Receipt.Index {
 		t.Errorf("the ledger says %+v, %v", rows, err)
 	}
 
 	// Again, now that the ledger has moved on.
-	stop(t, c, demo.Zhujian)
+	stop(t, c, demodata.Zhujian)
 	if _, code := p.run("recover", "--config", config, "recovery.xq"); code != cli.ExitUnverified {
 		t.Errorf("the order is used twice: exit code %d", code)
 	}
-	if err := c.Start(demo.Zhujian); err != nil {
+	if err := c.Start(demodata.Zhujian); err != nil {
 		t.Fatal(err)
 	}
 	c.Ready(t) // an empty node learns from a running voter that the ledger already exists
-	p.returns(ctx, demo.Minzheng)
-	p.returns(ctx, demo.Gongan)
+	p.returns(ctx, demodata.Minzheng)
+	p.returns(ctx, demodata.Gongan)
 	p.proven(askUntil(ctx, t, c, "question-in-the-end", subsidy(t, c, 3)).Receipt.Index)
 }
 
@@ -237,22 +239,22 @@ func TestRecoverLostMajority(t *testing.T) {
 // node is stopped.
 func (p *people) refusedRecoveries(standing string) {
 	t := p.t
-	own, stranger := p.authorityKeys(), p.memberKeys(demo.Zhujian)
-	none := func(*node.Standing, []ledger.FactChange) {}
+	own, stranger := p.authorityKeys(), p.memberKeys(demodata.Zhujian)
+	none := func(*governance.Standing, []ledger.FactChange) {}
 	for _, c := range []struct {
 		what, order string
 		code        int
 	}{
 		{"signed by the department itself", p.forge(standing, stranger, time.Now(), none), cli.ExitUnverified},
-		{"for another ledger", p.forge(standing, own, time.Now(), func(s *node.Standing,
+		{"for another ledger", p.forge(standing, own, time.Now(), func(s *governance.Standing,
 			_ []ledger.FactChange) {
 			s.Origin = "evil.example/ledger"
 		}), cli.ExitUnverified},
 		{"for another node", p.forge(standing, own, time.Now(), edit(t,
-			func(r *ledger.Recovery) { r.Node = demo.Renshe })), cli.ExitUnverified},
+			func(r *ledger.Recovery) { r.Node = demodata.Renshe })), cli.ExitUnverified},
 		{"too old", p.forge(standing, own, time.Now().Add(-11*time.Minute), none), cli.ExitUnverified},
 		{"of the future", p.forge(standing, own, time.Now().Add(11*time.Minute), none), cli.ExitUnverified},
-		{"after another order", p.forge(standing, own, time.Now(), func(s *node.Standing,
+		{"after another order", p.forge(standing, own, time.Now(), func(s *governance.Standing,
 			_ []ledger.FactChange) {
 			s.Seq++
 		}), cli.ExitUnverified},
@@ -261,28 +263,28 @@ func (p *people) refusedRecoveries(standing string) {
 		{"from a longer log", p.forge(standing, own, time.Now(), edit(t, func(r *ledger.Recovery) { r.Index++ })),
 			cli.ExitUnverified},
 		{"although somebody lost answers", p.forge(standing, own, time.Now(), edit(t,
-			func(r *ledger.Recovery) { r.Lost = []exchange.Dept{demo.Gongan, demo.Weijian} })), cli.ExitDenied},
+			func(r *ledger.Recovery) { r.Lost = []exchange.Dept{demodata.Gongan, demodata.Weijian} })), cli.ExitDenied},
 		{"no order at all", standing, cli.ExitUnverified},
-		{"another order", p.forge(standing, own, time.Now(), func(_ *node.Standing,
+		{"another order", p.forge(standing, own, time.Now(), func(_ *governance.Standing,
 			c []ledger.FactChange) {
 			slices.Reverse(c)
 		}), cli.ExitUnverified},
 	} {
-		if _, code := p.run("recover", "--config", p.config(demo.Zhujian), c.order); code != c.code {
+		if _, code := p.run("recover", "--config", p.config(demodata.Zhujian), c.order); code != c.code {
 			t.Errorf("%s: exit code %d, want %d", c.what, code, c.code)
 		}
 	}
-	if _, code := p.run("recover", "--config", p.config(demo.Renshe), p.forge(standing, own, time.Now(), none)); code == 0 {
+	if _, code := p.run("recover", "--config", p.config(demodata.Renshe), p.forge(standing, own, time.Now(), none)); code == 0 {
 		t.Error("a replica that runs is recovered")
 	}
-	if _, err := os.Stat(filepath.Join(p.data(demo.Zhujian), "raft", "recovery")); !errors.Is(err, os.ErrNotExist) {
+	if _, err := os.Stat(filepath.Join(p.data(demodata.Zhujian), "raft", "recovery")); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("a refused recovery has left something: %v", err)
 	}
 }
 
 func (p *people) memberKeys(dept exchange.Dept) *keyring.Keyring {
 	p.t.Helper()
-	cfg, err := node.Load(p.config(dept))
+	cfg, err := host.Load(p.config(dept))
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -302,7 +304,7 @@ func (p *people) proven(entries ...uint64) {
 	p.t.Helper()
 	for _, index := range entries {
 		file := filepath.Join(p.t.TempDir(), "evidence.zip")
-		site := p.c.Site(demo.Shuiwu)
+		site := p.c.Site(demodata.Shuiwu)
 		p.must("ledger", "--node", site.URL, "--ca", filepath.Join(p.c.Dir, "web-ca.pem"), "--token-file", filepath.Join(filepath.Dir(site.Config), "token"),
 			"export", "--entry", fmt.Sprint(index), "--out", file)
 		if code, text := verified(p.t, file, filepath.Join(p.c.Dir, "trust.json")); code != 0 {
@@ -326,17 +328,17 @@ func (p *people) returns(ctx context.Context, dept exchange.Dept) {
 		t.Fatal(err)
 	}
 	p.c.Ready(t)
-	standing := p.standing(demo.Zhujian, false)
+	standing := p.standing(demodata.Zhujian, false)
 	if _, code := p.sign("member", "set", string(dept), "--vote", "--standing", standing, "--out", "order.xq"); code != 0 {
 		t.Fatalf("member set exits with %d", code)
 	}
-	p.must("member", "submit", "--config", p.config(demo.Zhujian), "order.xq")
+	p.must("member", "submit", "--config", p.config(demodata.Zhujian), "order.xq")
 	wait.Until(t, string(dept)+" votes", func() bool {
-		var s node.Standing
-		if err := json.Unmarshal([]byte(p.must("member", "list", "--config", p.config(demo.Zhujian), "-o", "json")), &s); err != nil {
+		var s governance.Standing
+		if err := json.Unmarshal([]byte(p.must("member", "list", "--config", p.config(demodata.Zhujian), "-o", "json")), &s); err != nil {
 			t.Fatal(err)
 		}
-		return s.Member(dept).Vote == node.Votes
+		return s.Member(dept).Vote == governance.Votes
 	})
 }
 
@@ -346,7 +348,7 @@ func awaitCosignatures(t *testing.T, c nodetest.Processes, missing ...exchange.D
 	t.Helper()
 	last, next := "", 10
 	wait.Until(t, "the voters have cosigned", func() bool {
-		note, err := c.Client(demo.Weijian).Checkpoint(t.Context())
+		note, err := c.Client(demodata.Weijian).Checkpoint(t.Context())
 		if err != nil || note == last {
 			return false
 		}

@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -22,7 +22,7 @@ import (
 func (h *handmade) backup(dept exchange.Dept) (put func()) {
 	h.t.Helper()
 	data, copied := filepath.Join(h.dir, string(dept), "data"), filepath.Join(h.t.TempDir(), "data")
-	_ = os.Remove(filepath.Join(data, node.AdminSocket)) // a socket is not copied
+	_ = os.Remove(filepath.Join(data, admin.SocketName)) // a socket is not copied
 	if err := os.CopyFS(copied, os.DirFS(data)); err != nil {
 		h.t.Fatal(err)
 	}
@@ -62,7 +62,7 @@ func (h *handmade) fails(dept exchange.Dept) {
 func (h *handmade) busy() {
 	h.t.Helper()
 	for _, name := range []string{"One", "Two", "Three"} {
-		h.order("set", demo.Minzheng, "--name-en", name)
+		h.order("set", demodata.Minzheng, "--name-en", name)
 	}
 }
 
@@ -70,17 +70,17 @@ func (h *handmade) busy() {
 func (h *handmade) gonganCosigns() {
 	h.t.Helper()
 	h.cosignsWithoutZhujian()
-	h.serve(demo.Zhujian)
-	h.ready(demo.Zhujian)
+	h.serve(demodata.Zhujian)
+	h.ready(demodata.Zhujian)
 }
 
 // cosignsWithoutZhujian stops zhujian, so that new entries need gongan's vote and their checkpoint its cosignature.
 func (h *handmade) cosignsWithoutZhujian() {
 	h.t.Helper()
-	h.kill(demo.Zhujian)
+	h.kill(demodata.Zhujian)
 	h.busy()
 	wait.Until(h.t, "the entries are cosigned", func() bool {
-		page, _ := h.get(demo.Minzheng, "/metrics")
+		page, _ := h.get(demodata.Minzheng, "/metrics")
 		return strings.Contains(page, "\nxinqiao_ledger_cosigned_lag_entries 0\n")
 	})
 }
@@ -111,34 +111,34 @@ func (h *handmade) votesAgain(dept exchange.Dept) {
 func TestOldDisk(t *testing.T) {
 	t.Parallel()
 	h := foundByHand(t)
-	h.kill(demo.Gongan)
-	put := h.backup(demo.Gongan)
-	h.serve(demo.Gongan)
-	h.ready(demo.Gongan)
+	h.kill(demodata.Gongan)
+	put := h.backup(demodata.Gongan)
+	h.serve(demodata.Gongan)
+	h.ready(demodata.Gongan)
 	h.refused(cli.ExitFailed, "rejoin", "--config", "gongan/node.yaml") // it runs
-	h.kill(demo.Gongan)
-	h.serve(demo.Gongan) // stopped for a while, and back: nothing is wrong with that
-	h.ready(demo.Gongan)
+	h.kill(demodata.Gongan)
+	h.serve(demodata.Gongan) // stopped for a while, and back: nothing is wrong with that
+	h.ready(demodata.Gongan)
 	h.gonganCosigns()
-	h.kill(demo.Gongan)
+	h.kill(demodata.Gongan)
 
 	put()
-	h.refuses(demo.Gongan)
+	h.refuses(demodata.Gongan)
 	if h.gone("gongan", "data", "forgotten") {
 		t.Error("what was found out is not on its disk")
 	}
-	h.kill(demo.Minzheng) // without the one that told it
-	h.refuses(demo.Gongan)
-	h.serve(demo.Minzheng)
-	h.ready(demo.Minzheng)
-	h.rejoins(demo.Gongan)
+	h.kill(demodata.Minzheng) // without the one that told it
+	h.refuses(demodata.Gongan)
+	h.serve(demodata.Minzheng)
+	h.ready(demodata.Minzheng)
+	h.rejoins(demodata.Gongan)
 	h.gonganCosigns()
 
-	h.kill(demo.Gongan)
-	h.empty(demo.Gongan)
-	h.refuses(demo.Gongan)
-	h.rejoins(demo.Gongan)
-	h.kill(demo.Zhujian) // now its vote is needed
+	h.kill(demodata.Gongan)
+	h.empty(demodata.Gongan)
+	h.refuses(demodata.Gongan)
+	h.rejoins(demodata.Gongan)
+	h.kill(demodata.Zhujian) // now its vote is needed
 	h.busy()
 }
 
@@ -147,33 +147,33 @@ func TestOldDisk(t *testing.T) {
 func TestOldDiskStartsFirst(t *testing.T) {
 	t.Parallel()
 	h := foundByHand(t)
-	h.kill(demo.Gongan)
-	put := h.backup(demo.Gongan)
-	h.serve(demo.Gongan)
-	h.ready(demo.Gongan)
+	h.kill(demodata.Gongan)
+	put := h.backup(demodata.Gongan)
+	h.serve(demodata.Gongan)
+	h.ready(demodata.Gongan)
 	h.gonganCosigns()
 
 	const name = "Committed without minzheng"
 	h.standing()
-	if err := h.sign("set", demo.Minzheng, "--name-en", name); err != nil {
+	if err := h.sign("set", demodata.Minzheng, "--name-en", name); err != nil {
 		t.Fatal(err)
 	}
-	minzheng := h.processes[demo.Minzheng]
+	minzheng := h.processes[demodata.Minzheng]
 	if err := errors.Join(minzheng.Process.Signal(syscall.SIGTERM), awaitExit(t, minzheng)); err != nil {
 		t.Fatal(err)
 	}
 	h.run("member", "submit", "--config", "zhujian/node.yaml", "order.xq")
-	h.kill(demo.Zhujian)
-	h.kill(demo.Gongan)
+	h.kill(demodata.Zhujian)
+	h.kill(demodata.Gongan)
 
 	put()
-	h.serve(demo.Gongan)
-	wait.For(t, "gongan runs alone", func() error { _, err := h.get(demo.Gongan, "/metrics"); return err })
-	h.serve(demo.Minzheng)
-	h.fails(demo.Gongan)
-	h.serve(demo.Zhujian)
-	h.ready(demo.Zhujian)
-	h.ready(demo.Minzheng)
+	h.serve(demodata.Gongan)
+	wait.For(t, "gongan runs alone", func() error { _, err := h.get(demodata.Gongan, "/metrics"); return err })
+	h.serve(demodata.Minzheng)
+	h.fails(demodata.Gongan)
+	h.serve(demodata.Zhujian)
+	h.ready(demodata.Zhujian)
+	h.ready(demodata.Minzheng)
 	wait.Until(t, "minzheng has the entry", func() bool {
 		return strings.Contains(h.run("member", "list", "--config", "minzheng/node.yaml", "-o", "json"), name)
 	})

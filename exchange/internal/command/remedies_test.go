@@ -15,7 +15,7 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/diagnosis"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/ledger"
 )
 
@@ -36,9 +36,9 @@ func doctorWithConfig(t *testing.T) *cobra.Command {
 // Every command in a remedy of doctor or in a renewal of status parses, with its required flags and this node's file.
 func TestDoctorCommandsWorkAsPrinted(t *testing.T) {
 	t.Parallel()
-	unpublished, _ := diagnosis.Of(node.Finding{Unpublished: true})
+	unpublished, _ := diagnosis.Of(maintain.Finding{Unpublished: true})
 	texts := []string{unpublished.Do, unpublished.DoEN}
-	for _, r := range node.Reasons() {
+	for _, r := range maintain.Reasons() {
 		a, _ := diagnosis.For(r)
 		texts = append(texts, a.Do, a.DoEN)
 	}

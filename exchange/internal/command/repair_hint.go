@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/ledger"
 )
 
@@ -31,17 +31,17 @@ func withRepairHint(cmd *cobra.Command, err error) error {
 		return err
 	}
 	config := cli.ConfigPath(cmd)
-	switch reason := node.StorageReason(err); {
-	case reason == node.ReasonSpace && cmd.CommandPath() == "xinqiao serve":
+	switch reason := maintain.StorageReason(err); {
+	case reason == maintain.ReasonSpace && cmd.CommandPath() == "xinqiao serve":
 		return cli.Hintf(err, "the disk is full: free at least 1 GiB without deleting the node's files, "+
 			"then run xinqiao serve --config %s", config)
 	case errors.Is(err, fs.ErrPermission) && cmd.CommandPath() == "xinqiao serve":
 		return cli.Hint(err, "run this command as the node's service user, and chown the file to that user")
-	case reason == node.ReasonSpace:
+	case reason == maintain.ReasonSpace:
 		return cli.Hint(err, "the disk is full: free some space and run the command again")
-	case reason == node.ReasonLedger && config != "":
+	case reason == maintain.ReasonLedger && config != "":
 		return cli.Hintf(err, "to repair the ledger, run xinqiao ledger repair --config %s", config)
-	case reason == node.ReasonRaftLog && config != "":
+	case reason == maintain.ReasonRaftLog && config != "":
 		return cli.Hintf(err, "to replace the Raft log, run xinqiao rejoin --config %s", config)
 	}
 	return err

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // TestLedgerRepair changes a name wherever a stopped voter has stored it. The node comes
@@ -19,7 +19,7 @@ func TestLedgerRepair(t *testing.T) {
 	h := foundByHand(t)
 	h.busy()
 	h.refused(cli.ExitFailed, "ledger", "repair", "--config", "gongan/node.yaml") // it runs
-	h.kill(demo.Gongan)
+	h.kill(demodata.Gongan)
 	h.run("ledger", "repair", "--config", "gongan/node.yaml") // nothing is wrong
 	if left, err := filepath.Glob(filepath.Join(h.dir, "gongan", "data", "*aside*")); err != nil || len(left) != 0 {
 		t.Fatalf("put aside although nothing was wrong: %v, %v", left, err)
@@ -38,10 +38,10 @@ func TestLedgerRepair(t *testing.T) {
 	if kept, err := os.ReadFile(filepath.Join(file+".aside-1", "ledger.db")); err != nil || !bytes.Equal(kept, bad) {
 		t.Errorf("the damaged file is not kept: %v", err)
 	}
-	h.votesAgain(demo.Gongan)
+	h.votesAgain(demodata.Gongan)
 	h.busy()
-	h.kill(demo.Zhujian) // now its vote is needed
+	h.kill(demodata.Zhujian) // now its vote is needed
 	h.busy()
-	h.kill(demo.Gongan)
+	h.kill(demodata.Gongan)
 	h.run("ledger", "scrub", "--config", "gongan/node.yaml")
 }

@@ -21,7 +21,9 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
@@ -50,9 +52,9 @@ func TestRestoreAndSystemChanges(t *testing.T) {
 }
 
 // restore replaces a node's data with its backup, and returns the result with the losses as "kind id".
-func (p *people) restore(dept exchange.Dept) (r node.Restored, lost []string) {
+func (p *people) restore(dept exchange.Dept) (r maintain.Restored, lost []string) {
 	p.t.Helper()
-	p.c.Sync(p.t, demo.Gongan)
+	p.c.Sync(p.t, demodata.Gongan)
 	if err := p.c.Kill(p.t.Context(), dept); err != nil {
 		p.t.Fatal(err)
 	}
@@ -79,8 +81,8 @@ func (p *people) start(depts ...exchange.Dept) {
 
 // backUpAndLosePortalCertificate leaves a configuration that starts only if the backup has the portal's files.
 func (p *people) backUpAndLosePortalCertificate() {
-	config := p.config(demo.Renshe)
-	web := noErr[node.Config](p.t)(node.Load(config)).Web
+	config := p.config(demodata.Renshe)
+	web := noErr[host.Config](p.t)(host.Load(config)).Web
 	read := func(path string) string { return string(noErr[[]byte](p.t)(os.ReadFile(path))) }
 	dir := filepath.Join(filepath.Dir(config), "portal")
 	if err := os.Mkdir(dir, 0o700); err != nil {
@@ -96,7 +98,7 @@ func (p *people) backUpAndLosePortalCertificate() {
 }
 
 func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
-	ctx, renshe, info := t.Context(), c.Client(demo.Renshe), noErr[exchange.AuthorityInfo](t)
+	ctx, renshe, info := t.Context(), c.Client(demodata.Renshe), noErr[exchange.AuthorityInfo](t)
 	ask := func(q exchange.Question, want exchange.Outcome) exchange.Answer {
 		t.Helper()
 		a, err := renshe.Ask(ctx, client.NewKey(), q)
@@ -110,7 +112,7 @@ func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
 	}
 	narrowedUnused := subsidy(t, c, 0)
 	p.backUpAndLosePortalCertificate()
-	p.must("backup", "--config", p.config(demo.Shuiwu), "--out", "shuiwu.xqb")
+	p.must("backup", "--config", p.config(demodata.Shuiwu), "--out", "shuiwu.xqb")
 	usedForm, used := noErr[*demo.Population](t)(demo.People()).Subsidy(1)
 	used.Authority = info(renshe.Register(ctx, "used-consent", usedForm)).ID
 	narrowed, withdrawn := subsidy(t, c, 2), subsidy(t, c, 3)
@@ -124,32 +126,32 @@ func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
 	narrow(narrowedUnused)
 	cursor := noErr[exchange.EventPage](t)(renshe.Events(ctx, exchange.Page{Cursor: "latest"})).Next
 
-	r, lost := p.restore(demo.Renshe)
+	r, lost := p.restore(demodata.Renshe)
 	want := []string{"legal-basis " + unused.Authority, "legal-basis " + narrowedUnused.Authority}
 	if l := r.Losses; !slices.Equal(lost, want) || l.RecoverableBases != 2 ||
 		l.RecoverableDetails != 3 || l.ResponsesReceived != 3 || l.CaseChanges != 4 {
 		t.Errorf("lost %v, want %v; %+v", lost, want, l)
 	}
-	table := p.must("restore", "--config", p.config(demo.Renshe), "--in", "renshe.xqb", "--try")
+	table := p.must("restore", "--config", p.config(demodata.Renshe), "--in", "renshe.xqb", "--try")
 	if !strings.Contains(table, unused.Authority) {
 		t.Errorf("the table lacks the lost consent:\n%s", table)
 	}
 
 	// While the provider is down, a consent is neither denied nor called lost.
-	if err := c.Kill(ctx, demo.Shuiwu); err != nil {
+	if err := c.Kill(ctx, demodata.Shuiwu); err != nil {
 		t.Fatal(err)
 	}
-	p.start(demo.Renshe)
+	p.start(demodata.Renshe)
 	if _, err := renshe.Once().Authority(ctx, used.Authority); !exchange.Is(err, exchange.Unavailable) {
 		t.Errorf("before recovery: got %v, want Unavailable", err)
 	}
-	p.start(demo.Shuiwu)
+	p.start(demodata.Shuiwu)
 	wait.For(t, "the consent is recovered", func() error {
 		_, err := renshe.Once().Authority(ctx, used.Authority)
 		return err
 	})
 
-	p.wantHolds(demo.Renshe, "[]")
+	p.wantHolds(demodata.Renshe, "[]")
 	events := noErr[exchange.EventPage](t)(renshe.Events(ctx, exchange.Page{Cursor: cursor})).Events
 	if !slices.ContainsFunc(events, func(e exchange.Event) bool { return e.Type == exchange.EventNodeRestored }) {
 		t.Errorf("a consumer is not told of the restore: %v", events)
@@ -192,12 +194,12 @@ func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
 	ask(subsidy(t, c, 4), exchange.Allowed) // under a new key
 
 	// The provider gets the details back that the requester has just recovered from it.
-	if r, lost = p.restore(demo.Shuiwu); len(lost) > 0 || r.Losses.ResponsesServed != 6 {
+	if r, lost = p.restore(demodata.Shuiwu); len(lost) > 0 || r.Losses.ResponsesServed != 6 {
 		t.Errorf("the provider lost %v; %+v", lost, r.Losses)
 	}
-	p.start(demo.Shuiwu)
+	p.start(demodata.Shuiwu)
 	wait.For(t, "the provider has the detail", func() error {
-		row, err := c.Client(demo.Shuiwu).Row(ctx, first.Receipt.Index)
+		row, err := c.Client(demodata.Shuiwu).Row(ctx, first.Receipt.Index)
 		if err == nil && row.Case != used.Case {
 			err = fmt.Errorf("the row is %+v", row)
 		}
@@ -208,12 +210,12 @@ func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
 }
 
 func restoreIssuer(t *testing.T, c nodetest.Processes, p *people) {
-	ctx, issuer, licence := t.Context(), c.Client(demo.Minzheng), noErr[exchange.Licence](t)
-	departments := demo.Departments()
-	at := slices.IndexFunc(departments, func(d demo.Department) bool { return d.Dept == demo.Minzheng })
+	ctx, issuer, licence := t.Context(), c.Client(demodata.Minzheng), noErr[exchange.Licence](t)
+	departments := demodata.Departments()
+	at := slices.IndexFunc(departments, func(d demodata.Department) bool { return d.Dept == demodata.Minzheng })
 	uscc := departments[at].USCC
 	try := func(subject exchange.Subject, serial, replaces string) (exchange.Licence, error) {
-		return issuer.IssueLicence(ctx, exchange.LicenceForm{Item: demo.AssistanceCertificate, Subject: subject,
+		return issuer.IssueLicence(ctx, exchange.LicenceForm{Item: demodata.AssistanceCertificate, Subject: subject,
 			Type: uscc + "001", Serial: serial, Replaces: replaces, Fields: []exchange.LicenceField{
 				{Field: "name", Value: demo.ElderName}, {Field: "household_size", Value: "2"},
 				{Field: "monthly_amount", Value: "1450"}}})
@@ -227,18 +229,18 @@ func restoreIssuer(t *testing.T, c nodetest.Processes, p *people) {
 	}
 	revoked, replaced := issue(demo.Elder(), "2026000001", ""), issue(demo.Widow(), "2026000002", "")
 	revoke(issue(demo.Wife(), "2026000003", ""))
-	p.must("backup", "--config", p.config(demo.Minzheng), "--out", "minzheng.xqb")
+	p.must("backup", "--config", p.config(demodata.Minzheng), "--out", "minzheng.xqb")
 	revoke(revoked)
 	lostVersion := issue(demo.Widow(), "2026000002", replaced.ID)
 	newer := issue(demo.Husband(), "2026000004", "")
 	revoke(newer)
 
-	_, lost := p.restore(demo.Minzheng)
+	_, lost := p.restore(demodata.Minzheng)
 	want := []string{"licence-reason " + revoked.ID, "licence-version " + replaced.ID, "licence " + newer.Material}
 	if diff := cmp.Diff(want, lost); diff != "" {
 		t.Errorf("losses (-want +got):\n%s", diff)
 	}
-	p.start(demo.Minzheng)
+	p.start(demodata.Minzheng)
 	for id, want := range map[string]exchange.LicenceState{revoked.ID: exchange.LicenceRevoked,
 		replaced.ID: exchange.LicenceReplaced} {
 		if got := licence(issuer.Licence(ctx, id)).State; got != want {
@@ -258,10 +260,10 @@ func restoreIssuer(t *testing.T, c nodetest.Processes, p *people) {
 	if _, err := issuer.ChangeLicence(ctx, change); !exchange.Is(err, exchange.Conflict) {
 		t.Errorf("a version that was never issued: %v", err)
 	}
-	hold := "item:" + string(demo.AssistanceCertificate)
-	p.wantHolds(demo.Minzheng, "[{"+hold+" item}]")
-	p.must("hold", "confirm", hold, "--config", p.config(demo.Minzheng))
-	p.wantHolds(demo.Minzheng, "[]")
+	hold := "item:" + string(demodata.AssistanceCertificate)
+	p.wantHolds(demodata.Minzheng, "[{"+hold+" item}]")
+	p.must("hold", "confirm", hold, "--config", p.config(demodata.Minzheng))
+	p.wantHolds(demodata.Minzheng, "[]")
 }
 
 func (p *people) wantHolds(dept exchange.Dept, want string) {
@@ -275,7 +277,7 @@ func (p *people) wantHolds(dept exchange.Dept, want string) {
 
 // restoreSystems restores a configuration whose systems were replaced, removed and narrowed after the backup.
 func restoreSystems(t *testing.T, c nodetest.Processes, p *people) {
-	const dept = demo.Weijian
+	const dept = demodata.Weijian
 	config, pool := p.config(dept), x509.NewCertPool()
 	pool.AppendCertsFromPEM(c.WebCA)
 	original := string(noErr[[]byte](t)(os.ReadFile(config)))
@@ -336,7 +338,7 @@ func restoreSystems(t *testing.T, c nodetest.Processes, p *people) {
 	// The ledger can vouch neither for a system that it never recorded nor for restored CRLs.
 	stop(t, c, dept)
 	writeFile(t, config, strings.Replace(original, "systems:\n", "systems:\n"+system("se", "unchanged", "catalogue"), 1))
-	if err := os.Remove(noErr[node.Config](t)(node.Load(config)).PersonCRL); err != nil {
+	if err := os.Remove(noErr[host.Config](t)(host.Load(config)).PersonCRL); err != nil {
 		t.Fatal(err)
 	}
 	p.lose(dept)
@@ -376,7 +378,7 @@ func (h *handmade) restoreRotated(dept exchange.Dept) {
 
 // changeSystems changes a node's systems while it has no quorum, by reloads and by a restart.
 func changeSystems(t *testing.T, c nodetest.Processes, p *people) {
-	config, token := p.config(demo.Renshe), strings.Repeat("a5", 32)
+	config, token := p.config(demodata.Renshe), strings.Repeat("a5", 32)
 	original := string(noErr[[]byte](t)(os.ReadFile(config)))
 	configure := func(name, token string) {
 		system := fmt.Sprintf("- {name: %s, scopes: [catalogue], expires: '2999-01-01T00:00:00Z', token_sm3: %s}\n",
@@ -394,7 +396,7 @@ func changeSystems(t *testing.T, c nodetest.Processes, p *people) {
 	if recorded == 0 {
 		t.Error("the systems of the first start are not recorded")
 	}
-	voters := []exchange.Dept{demo.Gongan, demo.Minzheng}
+	voters := []exchange.Dept{demodata.Gongan, demodata.Minzheng}
 	for _, dept := range voters {
 		if err := c.Kill(t.Context(), dept); err != nil {
 			t.Fatal(err)
@@ -407,11 +409,11 @@ func changeSystems(t *testing.T, c nodetest.Processes, p *people) {
 	if h := history(); h.Pending != 2 || len(h.Changes) != recorded {
 		t.Errorf("without a quorum: %+v", h)
 	}
-	if err := c.Kill(t.Context(), demo.Renshe); err != nil {
+	if err := c.Kill(t.Context(), demodata.Renshe); err != nil {
 		t.Fatal(err)
 	}
 	configure("portal-3", strings.Repeat("c7", 32))
-	p.start(append(voters, demo.Renshe)...)
+	p.start(append(voters, demodata.Renshe)...)
 
 	var got []string
 	changes := history().Changes[recorded:]
@@ -423,13 +425,14 @@ func changeSystems(t *testing.T, c nodetest.Processes, p *people) {
 		t.Fatalf("changes (-want +got):\n%s", diff)
 	}
 	t.Log(p.must("system", "history", "--config", config))
-	rows, _, err := c.Client(demo.Gongan).Search(t.Context(), exchange.LedgerQuery{Kind: "systems", Dept: demo.Renshe})
+	rows, _, err := c.Client(demodata.Gongan).Search(t.Context(), exchange.LedgerQuery{Kind: "systems",
+		Dept: demodata.Renshe})
 	// If an entry sent before the kill is committed late, the node's second attempt is recorded as stale.
 	rows = slices.DeleteFunc(rows, func(r exchange.LedgerRow) bool { return r.Result == ledger.Stale.String() })
 	if err != nil || len(rows) != 4 {
 		t.Errorf("another member finds %d entries: %v", len(rows), err)
 	}
-	leaf := noErr[exchange.LedgerProof](t)(c.Client(demo.Gongan).Proof(t.Context(), changes[0].Index)).Leaf
+	leaf := noErr[exchange.LedgerProof](t)(c.Client(demodata.Gongan).Proof(t.Context(), changes[0].Index)).Leaf
 	if !strings.Contains(string(leaf), "portal-2") || strings.Contains(string(leaf), "\xa5\xa5\xa5\xa5") {
 		t.Errorf("the entry lacks the system's name, or has its token's hash: %q", leaf)
 	}

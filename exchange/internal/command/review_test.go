@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -47,24 +48,26 @@ func consoleOf(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) func(strin
 func TestFlagAndReviewCommands(t *testing.T) {
 	t.Parallel()
 	c := nodetest.NewTLS13(t)
-	c.Start(t, demo.Gongan, demo.Minzheng, demo.Renshe, demo.Weijian)
+	c.Start(t, demodata.Gongan, demodata.Minzheng, demodata.Renshe, demodata.Weijian)
 	c.Ready(t)
 	name := exchange.View{Field: "name", Mode: exchange.Value}
-	covered := exchange.Covered{Provider: demo.Gongan, Subject: demo.Husband(), Matter: "000723009000", Case: "JJ-1",
+	covered := exchange.Covered{Provider: demodata.Gongan, Subject: demo.Husband(), Matter: "000723009000",
+		Case:     "JJ-1",
 		Purposes: []exchange.Purpose{"emergency-care"}, NotAfter: time.Now().Add(time.Hour), MaxReads: 1,
-		Views: []exchange.ItemView{{Item: demo.HouseholdRecord, View: name}}}
-	info, err := c.Clients[demo.Weijian].Declare(t.Context(), "urgent-0001", exchange.EmergencyForm{Covered: covered,
-		Incident: "120-1", Reason: "unconscious", Officer: "op-0417", Second: "op-0601"})
+		Views: []exchange.ItemView{{Item: demodata.HouseholdRecord, View: name}}}
+	info, err := c.Clients[demodata.Weijian].Declare(t.Context(), "urgent-0001",
+		exchange.EmergencyForm{Covered: covered,
+			Incident: "120-1", Reason: "unconscious", Officer: "op-0417", Second: "op-0601"})
 	if err == nil {
-		_, err = c.Clients[demo.Weijian].Ask(t.Context(), "urgent-0002", exchange.Question{Holder: demo.Gongan,
-			Item: demo.HouseholdRecord, Subject: covered.Subject, Purpose: "emergency-care", Matter: covered.Matter,
+		_, err = c.Clients[demodata.Weijian].Ask(t.Context(), "urgent-0002", exchange.Question{Holder: demodata.Gongan,
+			Item: demodata.HouseholdRecord, Subject: covered.Subject, Purpose: "emergency-care", Matter: covered.Matter,
 			Case: covered.Case, Operator: "op-0417", Authority: info.ID, Views: []exchange.View{name}})
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
 	run := func(command string) (string, error) {
-		out, _, err := runHere(t, "", append(strings.Fields(command), "--config", c.Site(demo.Gongan).Config)...)
+		out, _, err := runHere(t, "", append(strings.Fields(command), "--config", c.Site(demodata.Gongan).Config)...)
 		return out, err
 	}
 	prints := func(command string, texts ...string) {
@@ -84,7 +87,7 @@ func TestFlagAndReviewCommands(t *testing.T) {
 	flag := page.Flags[0].ID
 	prints("review list -o json", `"reviews": []`)
 
-	post := consoleOf(t, c, demo.Gongan)
+	post := consoleOf(t, c, demodata.Gongan)
 	address := post("/console/reviews", url.Values{"flag": {flag}})
 	post(address, url.Values{"action": {"justification_recorded"}, "seen": {"1"}, "text": {"病人\t昏迷\r\n已核实"}})
 	id := path.Base(address)

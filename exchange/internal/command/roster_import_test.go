@@ -13,7 +13,8 @@ import (
 	"github.com/xuri/excelize/v2"
 
 	"xinqiao/exchange/internal/command/internal/rostertable"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/editing/policydraft"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/supply/table"
 	"xinqiao/policy"
 )
@@ -23,8 +24,8 @@ func staffImport() rostertable.Import {
 		{Code: "case_handler", ZH: "经办人", EN: "case handler"}, {Code: "reviewer", ZH: "复核人", EN: "reviewer"}}}
 }
 
-func currentStaff() []node.Operator {
-	return []node.Operator{
+func currentStaff() []host.Operator {
+	return []host.Operator{
 		{ID: "0417", Name: "张三", Role: "case_handler", Key: "a.pem", Self: "own", Relatives: &[]string{"kin"}},
 		{ID: "op-2", Role: "reviewer", Unit: "城关镇"},
 	}
@@ -38,7 +39,7 @@ func quietCommand() *cobra.Command {
 
 func TestRosterTableKeepsKeysAndTies(t *testing.T) {
 	t.Parallel()
-	want := []node.Operator{
+	want := []host.Operator{
 		{ID: "0417", Name: "张三", Role: "reviewer", Unit: "桃源乡", Key: "a.pem", Self: "own", Relatives: &[]string{"kin"}},
 		{ID: "1001", Name: "李四", Role: "case_handler"}, {ID: "1001", Name: "李四", Role: "reviewer"},
 	}
@@ -60,7 +61,7 @@ func TestRosterTableKeepsKeysAndTies(t *testing.T) {
 	im.DefaultRoles = "经办人"
 	const gbk = "\xb9\xa4\xba\xc5,\xd0\xd5\xc3\xfb\nop-2,\nop-3,\xc0\xee\xcb\xc4\n"
 	got, c, err := im.Merge(quietCommand(), []byte(gbk), currentStaff())
-	want = append(currentStaff(), node.Operator{ID: "op-3", Name: "李四", Role: "case_handler"})
+	want = append(currentStaff(), host.Operator{ID: "op-3", Name: "李四", Role: "case_handler"})
 	if diff := cmp.Diff(want, got); err != nil || diff != "" || c.Unchanged != 2 {
 		t.Errorf("only IDs and names: %v %s", err, diff)
 	}
@@ -137,21 +138,21 @@ func TestOperatorsAreEditedInPlace(t *testing.T) {
 	if err := os.WriteFile(path, example, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	var want []node.Operator
-	for _, edit := range []func([]node.Operator) []node.Operator{
-		func(old []node.Operator) []node.Operator { return append(old, currentStaff()[1]) },
-		func(old []node.Operator) []node.Operator {
+	var want []host.Operator
+	for _, edit := range []func([]host.Operator) []host.Operator{
+		func(old []host.Operator) []host.Operator { return append(old, currentStaff()[1]) },
+		func(old []host.Operator) []host.Operator {
 			old[len(old)-1].Key = "keys/op-2.pem"
 			return old
 		},
-		func(old []node.Operator) []node.Operator {
+		func(old []host.Operator) []host.Operator {
 			if diff := cmp.Diff(want, old); diff != "" {
 				t.Error(diff)
 			}
 			return old[:len(old)-1]
 		},
 	} {
-		write, err := node.EditOperators(path, func(old []node.Operator) ([]node.Operator, error) {
+		write, err := policydraft.EditOperators(path, func(old []host.Operator) ([]host.Operator, error) {
 			want = edit(old)
 			return want, nil
 		})

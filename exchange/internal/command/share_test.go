@@ -12,14 +12,14 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
 // share takes a step through a department's node, once that knows of the one before, and
 // returns how the request stands.
-func (h *handmade) share(dept exchange.Dept, args ...string) (s node.ShareInfo) {
+func (h *handmade) share(dept exchange.Dept, args ...string) (s governance.ShareInfo) {
 	h.t.Helper()
 	wait.For(h.t, "share "+args[0], func() error {
 		said, err := h.try(append([]string{"share", "--config", string(dept) + "/node.yaml", "-o", "json"}, args...)...)
@@ -32,11 +32,11 @@ func (h *handmade) share(dept exchange.Dept, args ...string) (s node.ShareInfo) 
 }
 
 // sharing is standing with the share requests and emergencies.
-func (h *handmade) sharing() node.Standing {
+func (h *handmade) sharing() governance.Standing {
 	h.t.Helper()
 	text := h.run("share", "standing", "--config", "minzheng/node.yaml")
 	writeFile(h.t, filepath.Join(h.dir, "standing.json"), text)
-	s, err := node.ReadStanding([]byte(text))
+	s, err := governance.ReadStanding([]byte(text))
 	if err != nil {
 		h.t.Fatal(err)
 	}
@@ -48,9 +48,9 @@ func (h *handmade) requestsAsTheHelpSays(t *testing.T) {
 	_, file, _ := strings.Cut(h.run("share", "request", "--help"), "<<'EOF'\n")
 	file, _, _ = strings.Cut(file, "\nEOF\n")
 	writeFile(t, filepath.Join(h.dir, "example.yaml"), file)
-	for dept, warned := range map[exchange.Dept]bool{demo.Gongan: true, demo.Zhujian: false} {
+	for dept, warned := range map[exchange.Dept]bool{demodata.Gongan: true, demodata.Zhujian: false} {
 		id := h.share(dept, "request", "example.yaml", "--document", "函〔2027〕1号").ID
-		h.share(demo.Minzheng, "agree", id, "--document", "民函〔2027〕1号")
+		h.share(demodata.Minzheng, "agree", id, "--document", "民函〔2027〕1号")
 		_, told, err := runHere(t, "", "share", "provide", id, "--config", filepath.Join(h.dir, "minzheng/node.yaml"))
 		if err != nil || strings.Contains(told, "no rule lets "+string(dept)+" request civil/marriage-record") != warned {
 			t.Errorf("%s: %v, want a warning: %v\n%s", dept, err, warned, told)
@@ -72,20 +72,20 @@ func TestShareByHand(t *testing.T) {
 		}
 		return "wanted.yaml"
 	}
-	asked := h.share(demo.Zhujian, "request", want("registered_on:value"), "--document", "住建函〔2026〕12号")
-	if asked.Turn != demo.Minzheng || asked.Due == nil || asked.Provider != demo.Minzheng {
+	asked := h.share(demodata.Zhujian, "request", want("registered_on:value"), "--document", "住建函〔2026〕12号")
+	if asked.Turn != demodata.Minzheng || asked.Due == nil || asked.Provider != demodata.Minzheng {
 		t.Fatalf("asked: %+v", asked)
 	}
 	id := asked.ID
 	h.refused(cli.ExitFailed, "share", "agree", id, "--config", "zhujian/node.yaml", "--document", "x")
 	h.refused(cli.ExitFailed, "share", "provide", id, "--config", "minzheng/node.yaml")
 	h.refused(cli.ExitUsage, "share", "refuse", id, "--config", "minzheng/node.yaml", "--text", "no")
-	if s := h.share(demo.Minzheng, "missing", id, "--text", "说明复核的依据"); s.Turn != demo.Zhujian {
+	if s := h.share(demodata.Minzheng, "missing", id, "--text", "说明复核的依据"); s.Turn != demodata.Zhujian {
 		t.Errorf("told what is missing: turn of %q", s.Turn)
 	}
-	h.share(demo.Zhujian, "complete", id, want("registered_on:value, registry:value"), "--document", "住建函〔2026〕13号")
-	h.share(demo.Minzheng, "agree", id, "--document", "民函〔2026〕7号")
-	if s := h.share(demo.Minzheng, "provide", id); s.State != "provided" || len(s.Items[0].Views) != 2 {
+	h.share(demodata.Zhujian, "complete", id, want("registered_on:value, registry:value"), "--document", "住建函〔2026〕13号")
+	h.share(demodata.Minzheng, "agree", id, "--document", "民函〔2026〕7号")
+	if s := h.share(demodata.Minzheng, "provide", id); s.State != "provided" || len(s.Items[0].Views) != 2 {
 		t.Fatalf("provided: %+v", s)
 	}
 	wait.For(h.t, "another department sees it", func() error {
@@ -99,7 +99,7 @@ func TestShareByHand(t *testing.T) {
 	h.run("share", "suspend", id, "--text", "用途不符", "--article", "第二十七条", "--standing", "standing.json", "--keyring", "authority/keys.xq", "--out", "order.xq")
 	h.run("member", "submit", "--config", "minzheng/node.yaml", "order.xq") // where the standing is read next
 	h.sharing()
-	var after []node.ShareInfo
+	var after []governance.ShareInfo
 	if err := json.Unmarshal([]byte(h.run("share", "list", "--standing", "standing.json", "-o", "json")), &after); err != nil {
 		t.Fatal(err)
 	}
@@ -109,7 +109,7 @@ func TestShareByHand(t *testing.T) {
 		}
 	}
 	h.refused(cli.ExitFailed, "share", "resume", id, "--config", "minzheng/node.yaml", "--text", "x")
-	if s := h.share(demo.Zhujian, "dispute", id, "--text", "用途相符"); !s.Disputed || s.Forum != "990100" {
+	if s := h.share(demodata.Zhujian, "dispute", id, "--text", "用途相符"); !s.Disputed || s.Forum != "990100" {
 		t.Errorf("disputed: %+v", s)
 	}
 

@@ -14,7 +14,7 @@ import (
 
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/systemd"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -57,7 +57,7 @@ func TestHangupReloads(t *testing.T) {
 		return fmt.Sprintf("%ssystems: [{name: %s, token_sm3: %s, scopes: [exchange], expires: %q}]\n", original, name,
 			strings.Repeat("ab", 32), "2099-01-01T00:00:00Z")
 	}
-	hangUp := func() { noError(t, h.processes[demo.Zhujian].Process.Signal(syscall.SIGHUP)) }
+	hangUp := func() { noError(t, h.processes[demodata.Zhujian].Process.Signal(syscall.SIGHUP)) }
 	admits := func(name string) {
 		t.Helper()
 		wait.For(t, name+" is the only system", func() error {
@@ -77,7 +77,7 @@ func TestHangupReloads(t *testing.T) {
 	h.run("pki", "renew", "--ca", "issuing", "--dept", "zhujian", "--csr", "zhujian/sign.csr", "--csr",
 		"zhujian/enc.csr",
 		"--out", dir, "--early")
-	h.retiresOnlyUnusedKeys(demo.Zhujian, func() {
+	h.retiresOnlyUnusedKeys(demodata.Zhujian, func() {
 		hangUp()
 		untilLogged(t, log, `"reloaded":["systems","certificates","sources"],"failed":[]`)
 	})
@@ -102,18 +102,18 @@ func TestHangupReloads(t *testing.T) {
 	untilLogged(t, log, `"reloaded":["systems","sources"],"failed":["certificates"]`)
 	admits("second")
 	h.client.CloseIdleConnections()
-	h.ready(demo.Zhujian)
+	h.ready(demodata.Zhujian)
 	writeFile(t, filepath.Join(dir, "web.pem"), string(web))
 
 	t.Log("a signal during startup is not lost, and the node outlives its log pipe")
-	h.kill(demo.Zhujian)
+	h.kill(demodata.Zhujian)
 	noError(t, os.Remove(config))
 	noError(t, syscall.Mkfifo(config, 0o600))
 	reader, writer, err := os.Pipe()
 	noError(t, err)
 	noError(t, reader.Close())
 	node := h.start(writer, "serve", "--config", config)
-	h.processes[demo.Zhujian] = node
+	h.processes[demodata.Zhujian] = node
 	starting, err := os.OpenFile(config, os.O_WRONLY, 0) // returns once the node is reading its configuration
 	noError(t, err)
 	hangUp()
@@ -122,14 +122,14 @@ func TestHangupReloads(t *testing.T) {
 	_, err = starting.Write(original)
 	noError(t, err)
 	noError(t, starting.Close())
-	h.ready(demo.Zhujian)
+	h.ready(demodata.Zhujian)
 	admits("third")
 	noError(t, node.Process.Signal(syscall.SIGTERM))
 	noError(t, awaitExit(t, node))
 
 	t.Log("systemd hears of the start, without a quorum, and of reloads; an invalid file is not started again")
-	h.kill(demo.Gongan)
-	h.kill(demo.Minzheng)
+	h.kill(demodata.Gongan)
+	h.kill(demodata.Minzheng)
 	alone := h.startUnit("serve", "--config", config)
 	alone.await("READY=1\nSTATUS=the node listens")
 	noError(t, alone.process.Process.Signal(syscall.SIGHUP))

@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/internal/supply/source/quality"
 )
@@ -38,9 +39,9 @@ sources:
 // askStatus registers a consent for one read and requests a marital status.
 func askStatus(t *testing.T, c nodetest.Processes, id, name string) exchange.Answer {
 	t.Helper()
-	housing, view := c.Client(demo.Zhujian), exchange.View{Field: "marital_status", Mode: exchange.Value}
-	q := exchange.Question{Holder: demo.Minzheng, Item: demo.MarriageRecord, Views: []exchange.View{view},
-		Subject: exchange.Subject{Kind: exchange.Person, ID: id}, SubjectName: name, Purpose: demo.StoryPurpose,
+	housing, view := c.Client(demodata.Zhujian), exchange.View{Field: "marital_status", Mode: exchange.Value}
+	q := exchange.Question{Holder: demodata.Minzheng, Item: demodata.MarriageRecord, Views: []exchange.View{view},
+		Subject: exchange.Subject{Kind: exchange.Person, ID: id}, SubjectName: name, Purpose: demodata.StoryPurpose,
 		Matter: demo.StoryMatter, Case: "住建〔2026〕12号", Operator: "op-0417"}
 	consent, err := housing.Register(t.Context(), client.NewKey(), exchange.ConsentForm{
 		Covered: exchange.Covered{Provider: q.Holder, Subject: q.Subject, Matter: q.Matter, Case: "住建[2026]12号",
@@ -64,7 +65,7 @@ func askStatus(t *testing.T, c nodetest.Processes, id, name string) exchange.Ans
 func TestUntidyRegister(t *testing.T) {
 	t.Parallel()
 	c := cluster(t)
-	config := c.Site(demo.Minzheng).Config
+	config := c.Site(demodata.Minzheng).Config
 	original, err := os.ReadFile(config)
 	if err != nil {
 		t.Fatal(err)
@@ -117,7 +118,7 @@ func TestUntidyRegister(t *testing.T) {
 	if a := askStatus(t, c, "990305197202020022", ""); a.Outcome != exchange.NoRecord || !a.AsOf.Equal(exported) {
 		t.Errorf("row that is not loaded: %+v", a)
 	}
-	_, metrics, err := c.Get(t.Context(), demo.Minzheng, "/metrics")
+	_, metrics, err := c.Get(t.Context(), demodata.Minzheng, "/metrics")
 	for _, want := range []string{"rows 2", "items_unreliable 1", `findings{kind="quarantined"} 1`, "silent 0"} {
 		if !strings.Contains(metrics, "\nxinqiao_source_"+want+"\n") {
 			t.Errorf("the metrics lack %s (%v)", want, err)

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/internal/supply/source/service"
 )
@@ -27,7 +28,7 @@ func TestSourceTrial(t *testing.T) {
 		}
 	}))
 	t.Cleanup(srv.Close)
-	config := nodetest.Bootstrap(t).Site(demo.Minzheng).Config
+	config := nodetest.Bootstrap(t).Site(demodata.Minzheng).Config
 	original, err := os.ReadFile(config)
 	if err != nil {
 		t.Fatal(err)
@@ -52,7 +53,7 @@ sources:
 `)
 	check := func(stdin string, args ...string) (string, error) {
 		out, _, err := runHere(t, stdin, append([]string{"source", "check", "--config", config, "--item",
-			string(demo.MarriageHistory)}, args...)...)
+			string(demodata.MarriageHistory)}, args...)...)
 		return strings.Join(strings.Fields(out), " "), err
 	}
 	for _, c := range []struct{ stdin, flags, want string }{
@@ -87,7 +88,7 @@ sources:
 // checkSearchByName: without wrong_name, source check and doctor warn, and source check still succeeds.
 func checkSearchByName(t *testing.T, config, original, url string) {
 	var fields []string
-	for _, f := range demo.Catalogue(demo.Minzheng)[0].Fields {
+	for _, f := range demodata.Catalogue(demodata.Minzheng)[0].Fields {
 		fields = append(fields, fmt.Sprintf("%s: /%[1]s", f.Name))
 	}
 	original += `

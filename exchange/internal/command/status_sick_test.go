@@ -12,7 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -27,21 +27,21 @@ func closedRaftPort(t *testing.T, h *handmade) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h.kill(demo.Gongan)
+	h.kill(demodata.Gongan)
 	h.statusShows("en", `Leader +(minzheng|zhujian)`)
 	// With an entry missing, gongan cannot be elected. As the leader it would not need its Raft port.
-	h.order("set", demo.Minzheng, "--name-en", "Ahead of gongan")
+	h.order("set", demodata.Minzheng, "--name-en", "Ahead of gongan")
 	moved := h.address()
 	writeFile(t, path, strings.Replace(string(original), cfg.Listen.Raft, moved, 1))
 	defer writeFile(t, path, string(original))
-	h.serve(demo.Gongan)
+	h.serve(demodata.Gongan)
 
 	const problem = "nothing from the leader arrives at the Raft port of gongan, "
 	awaitSickGongan(t, h, "raft-port", problem+cfg.Listen.Raft)
 	h.statusShows("zh", `gongan +投票节点 +故障`, `gongan 的 Raft 端口 `+cfg.Listen.Raft)
-	doctorShows(t, h, demo.Minzheng, `warn +raft gongan .*`+cfg.Listen.Raft, `warn +member gongan .*`+problem,
+	doctorShows(t, h, demodata.Minzheng, `warn +raft gongan .*`+cfg.Listen.Raft, `warn +member gongan .*`+problem,
 		`warn +spare nodes`)
-	doctorShows(t, h, demo.Gongan, `FAIL +node health .*`+problem+moved)
+	doctorShows(t, h, demodata.Gongan, `FAIL +node health .*`+problem+moved)
 	h.doctorPrints([]string{`.*gongan 的 Raft 端口`}, "--config", "minzheng/node.yaml") // in its default language
 }
 
@@ -51,20 +51,20 @@ func failingDisk(t *testing.T, h *handmade) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h.kill(demo.Gongan)
+	h.kill(demodata.Gongan)
 	obstacle := filepath.Join(cfg.Vault, ".disk-probe")
 	if err := os.MkdirAll(obstacle, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	h.serve(demo.Gongan)
+	h.serve(demodata.Gongan)
 	awaitSickGongan(t, h, "disk", "the disk of gongan hangs")
-	doctorShows(t, h, demo.Gongan, `FAIL +data .*the disk of gongan .*`+filepath.Base(cfg.Vault))
+	doctorShows(t, h, demodata.Gongan, `FAIL +data .*the disk of gongan .*`+filepath.Base(cfg.Vault))
 	hangingRead(t, h, filepath.Join(cfg.Data, "last-backup"))
 
 	if err := os.Remove(obstacle); err != nil {
 		t.Fatal(err)
 	}
-	h.ready(demo.Gongan)
+	h.ready(demodata.Gongan)
 	h.statusShows("en", `Spare nodes +1`)
 }
 
@@ -79,7 +79,7 @@ func hangingRead(t *testing.T, h *handmade, path string) {
 	}
 	defer pipe.Close()
 	defer os.Remove(path)
-	page, err := h.get(demo.Gongan, "/metrics")
+	page, err := h.get(demodata.Gongan, "/metrics")
 	if !strings.Contains(page, `xinqiao_ready{check="health"} 0`) || strings.Contains(page, "xinqiao_backup_last") {
 		t.Errorf("want only the health metrics, got %v:\n%s", err, page)
 	}
@@ -93,14 +93,14 @@ func hangingRead(t *testing.T, h *handmade, path string) {
 func awaitSickGongan(t *testing.T, h *handmade, fault, problem string) {
 	t.Helper()
 	metric := fmt.Sprintf(`xinqiao_member_sick{fault=%q,member="gongan"} 1`, fault)
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian, demo.Gongan} {
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian, demodata.Gongan} {
 		wait.For(t, string(dept)+" names the fault", func() error {
 			if page, err := h.get(dept, "/metrics"); !strings.Contains(page, metric) {
 				return fmt.Errorf("no %s: %v", metric, err)
 			}
 			s := h.status(dept)
 			_, err := h.get(dept, "/readyz")
-			if ready := dept != demo.Gongan; s.FailureTolerance != 0 || s.Ready != ready || (err == nil) != ready {
+			if ready := dept != demodata.Gongan; s.FailureTolerance != 0 || s.Ready != ready || (err == nil) != ready {
 				return fmt.Errorf("%+v; /readyz: %v", s, err)
 			}
 			return nil

@@ -15,7 +15,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger/buildinfo"
 )
@@ -54,7 +54,7 @@ func TestStatus(t *testing.T) {
 	h := foundByHand(t)
 	var s admin.ClusterStatus
 	wait.For(t, "all members are up and level", func() error {
-		s = h.status(demo.Minzheng)
+		s = h.status(demodata.Minzheng)
 		behind := func(m admin.MemberStatus) bool { return m.Lag == nil || *m.Lag > 0 }
 		if !s.Ready || s.Leader == "" || slices.ContainsFunc(s.Members, behind) {
 			return fmt.Errorf("%+v", s)
@@ -81,11 +81,11 @@ func TestStatus(t *testing.T) {
 	failingDisk(t, h)
 
 	// One peer is dead and the other hangs, so there is no quorum.
-	h.kill(demo.Gongan)
-	if err := h.processes[demo.Zhujian].Process.Signal(syscall.SIGSTOP); err != nil {
+	h.kill(demodata.Gongan)
+	if err := h.processes[demodata.Zhujian].Process.Signal(syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}
-	defer h.kill(demo.Zhujian)
+	defer h.kill(demodata.Zhujian)
 	h.statusShows("en", `Node +minzheng, NOT READY`, ` +no leader is known`, `Leader +none`,
 		`Voters +1 of 3 reachable, 2 needed`, `minzheng +voter +up`, `gongan +voter +UNREACHABLE +- +- +\d`,
 		`gongan: .*connection refused`, `zhujian +voter +UNREACHABLE`, `zhujian: no response within 2 seconds`)

@@ -18,7 +18,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/systemd"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -65,7 +65,7 @@ func TestDamagedFiles(t *testing.T) {
 		{"gongan/data/raft/log/wal-meta.db", "rejoin", [][]string{serve, doctor, backup}},
 		{"gongan/data/ledger.db", "ledger repair", [][]string{serve, doctor, backup, scrub}},
 	} {
-		h.kill(demo.Gongan)
+		h.kill(demodata.Gongan)
 		path := filepath.Join(h.dir, c.file)
 		intact, err := os.ReadFile(path)
 		noError(t, err)
@@ -91,11 +91,11 @@ func TestDamagedFiles(t *testing.T) {
 		}
 		h.startUnit(serve...).exits(systemd.ExitData, "<3>xinqiao: ")
 		h.run(repair...)
-		h.votesAgain(demo.Gongan)
+		h.votesAgain(demodata.Gongan)
 	}
-	h.rescuesDeletedLedger(demo.Gongan, demo.Minzheng, demo.Zhujian)
+	h.rescuesDeletedLedger(demodata.Gongan, demodata.Minzheng, demodata.Zhujian)
 	h.cosignsWithoutZhujian() // the repaired node votes
-	h.kill(demo.Gongan)
+	h.kill(demodata.Gongan)
 	h.run(scrub...)
 
 	noError(t, os.RemoveAll(filepath.Join(h.dir, "gongan/data/raft")))
@@ -106,10 +106,10 @@ func TestDamagedFiles(t *testing.T) {
 	writeFile(t, catalogue, "[{")
 	h.startUnit(serve...).exits(systemd.ExitConfig, "catalogue.json")
 	writeFile(t, catalogue, intact)
-	h.empty(demo.Gongan)
+	h.empty(demodata.Gongan)
 	h.startUnit(serve...).exits(systemd.ExitData, "is the volume with the data directory mounted?")
 	t.Run("as root", func(t *testing.T) {
-		h.keepsOwner(t, demo.Gongan, []string{"rejoin", "--config", config},
+		h.keepsOwner(t, demodata.Gongan, []string{"rejoin", "--config", config},
 			[]string{"sm", "keygen", "--out", "gongan/system.key", "--pub", "gongan/system.pub"})
 	})
 }
@@ -162,8 +162,8 @@ func TestFullDisk(t *testing.T) {
 	}
 
 	t.Log("a new disk has no room for the database, and then none for the Raft log")
-	h.kill(demo.Gongan)
-	h.empty(demo.Gongan)
+	h.kill(demodata.Gongan)
+	h.empty(demodata.Gongan)
 	noError(t, os.Symlink(disk, data))
 	h.run("rejoin", "--config", config)
 	fill(t, filler)
@@ -171,21 +171,21 @@ func TestFullDisk(t *testing.T) {
 	noError(t, os.Truncate(filler, 80<<20))
 	startFails()
 	noError(t, os.Remove(filler))
-	h.votesAgain(demo.Gongan)
+	h.votesAgain(demodata.Gongan)
 
 	t.Log("the disk fills under the running node, and an election makes it write")
 	fill(t, filler)
 	for _, restart := range []func(exchange.Dept){h.kill, h.serve} {
-		restart(demo.Minzheng)
-		restart(demo.Zhujian)
+		restart(demodata.Minzheng)
+		restart(demodata.Zhujian)
 		wait.Until(t, "gongan does not lead", func() bool {
-			page, _ := h.get(demo.Gongan, "/metrics")
+			page, _ := h.get(demodata.Gongan, "/metrics")
 			return !strings.Contains(page, `xinqiao_raft_state{state="leader"} 1`)
 		})
 	}
 	log := filepath.Join(h.dir, "gongan", "node.log")
 	untilLogged(t, log, "the disk is full")
-	node := h.processes[demo.Gongan]
+	node := h.processes[demodata.Gongan]
 	if _ = awaitExit(t, node); node.ProcessState.ExitCode() != cli.ExitFailed {
 		t.Errorf("the node ended with %v", node.ProcessState)
 	}
@@ -203,7 +203,7 @@ func TestFullDisk(t *testing.T) {
 	supervised.await("READY=1\nSTATUS=the disk is full")
 	noError(t, os.Remove(filler))
 	supervised.await("the node listens")
-	h.ready(demo.Gongan)
-	h.kill(demo.Zhujian) // now its vote is needed
+	h.ready(demodata.Gongan)
+	h.kill(demodata.Zhujian) // now its vote is needed
 	h.busy()
 }

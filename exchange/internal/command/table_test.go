@@ -13,9 +13,9 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/askbatch"
 	"xinqiao/exchange/internal/command/internal/licencetable"
-	"xinqiao/exchange/internal/node"
 )
 
 // tableFormats returns comma-separated text in UTF-8, in GBK and as a workbook.
@@ -115,7 +115,7 @@ func TestImportFindsConflictsAcrossBatches(t *testing.T) {
 	}
 	err = licencetable.Import(rows, time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), func(batch []licencetable.Row) error {
 		if batch[0].Form.Serial == "taken" {
-			batch[0].Refused = &node.Refused{Pointer: "/node"}
+			batch[0].Refused = &admin.Refused{Pointer: "/node"}
 		}
 		return nil
 	})

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // TestFirstTrustFileLasts replaces members and keys until no cosigner of the founding is left, and verifies each
@@ -44,37 +44,37 @@ func TestFirstTrustFileLasts(t *testing.T) {
 	}
 	h.run("backup", "--config", "zhujian/node.yaml", "--out", "zhujian.xqb")
 
-	raft, peer := h.certify(demo.Renshe)
-	h.order("set", demo.Renshe, "--name", "人社局", "--name-en", "Human Resources", "--uscc", "11330100MB1234567X",
+	raft, peer := h.certify(demodata.Renshe)
+	h.order("set", demodata.Renshe, "--name", "人社局", "--name-en", "Human Resources", "--uscc", "11330100MB1234567X",
 		"--raft", raft, "--peer", peer, "--vote", "--sign-cert", "renshe/sign.pem", "--enc-cert", "renshe/enc.pem",
 		"--administrators", "renshe/administrators.yaml")
-	h.join(demo.Renshe)
-	h.serve(demo.Renshe)
-	h.ready(demo.Renshe)
-	proven(demo.Renshe)
-	h.untilVote(demo.Renshe, node.Votes)
+	h.join(demodata.Renshe)
+	h.serve(demodata.Renshe)
+	h.ready(demodata.Renshe)
+	proven(demodata.Renshe)
+	h.untilVote(demodata.Renshe, governance.Votes)
 
-	renew(demo.Minzheng)
-	proven(demo.Minzheng)
-	h.kill(demo.Gongan)
-	h.order("withdraw", demo.Gongan)
-	proven(demo.Minzheng)
-	h.untilVote(demo.Gongan, node.Absent)
+	renew(demodata.Minzheng)
+	proven(demodata.Minzheng)
+	h.kill(demodata.Gongan)
+	h.order("withdraw", demodata.Gongan)
+	proven(demodata.Minzheng)
+	h.untilVote(demodata.Gongan, governance.Absent)
 
 	// The backup is older than every change. Afterwards only the ledger has the checkpoint that approved the
 	// withdrawal.
-	h.kill(demo.Zhujian)
+	h.kill(demodata.Zhujian)
 	if err := os.RemoveAll(filepath.Join(h.dir, "zhujian", "data")); err != nil {
 		t.Fatal(err)
 	}
 	h.run("restore", "--config", "zhujian/node.yaml", "--in", "zhujian.xqb")
-	h.serve(demo.Zhujian)
-	h.ready(demo.Zhujian)
+	h.serve(demodata.Zhujian)
+	h.ready(demodata.Zhujian)
 	writeFile(t, filepath.Join(h.dir, "older.xq"),
 		string(noErr[[]byte](t)(os.ReadFile(filepath.Join(h.dir, "zhujian", "keys.xq")))))
-	renew(demo.Zhujian)
-	h.restoreRotated(demo.Zhujian)
-	proven(demo.Zhujian)
+	renew(demodata.Zhujian)
+	h.restoreRotated(demodata.Zhujian)
+	proven(demodata.Zhujian)
 
 	h.run("ledger", "archive", "--config", "renshe/node.yaml", "--out", "archive")
 	h.run("ledger", "archive", "--verify", "archive", "--trust", "trust.json")
@@ -86,5 +86,5 @@ func TestFirstTrustFileLasts(t *testing.T) {
 		"--from", began.Format(time.RFC3339), "--to", disclosed.Format(time.RFC3339), "renshe.disclosure")
 
 	h.run("trust", "add", "--trust", "trust.json", "renshe/sign.pem", "zhujian/sign.pem")
-	proven(demo.Renshe)
+	proven(demodata.Renshe)
 }

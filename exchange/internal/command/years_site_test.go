@@ -31,6 +31,7 @@ import (
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/keystore"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/loopback"
 	"xinqiao/exchange/testkit/wait"
@@ -275,9 +276,9 @@ func (s *agingSite) refused(cause, line string) {
 func (s *agingSite) start(depts ...string) {
 	s.Helper()
 	for _, dept := range depts {
-		cfg, err := node.Load(s.path(dept + "/node.yaml"))
+		cfg, err := host.Load(s.path(dept + "/node.yaml"))
 		s.check(err)
-		n, err := node.Start(s.Context(), cfg, node.Options{Clock: s.now, Second: s.second,
+		n, err := node.Start(s.Context(), cfg, host.Options{Clock: s.now, Second: s.second,
 			ShardLeaves: s.shardLeaves, Log: slog.New(slog.NewTextHandler(&s.log, nil)).With("node", dept)})
 		s.check(err)
 		s.nodes[dept] = n

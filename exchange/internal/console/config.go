@@ -18,36 +18,6 @@ import (
 	"xinqiao/exchange/internal/oversight/staff"
 )
 
-// The interfaces through which the areas reach the node.
-type (
-	AdminLog    = web.AdminLog
-	Signatures  = web.Signatures
-	Ledger      = view.Ledger
-	Audit       = view.Audit
-	Catalogue   = view.Catalogue
-	Decisions   = view.Decisions
-	Emergencies = view.Emergencies
-	Flags       = oversight.Flags
-	Reviews     = oversight.Reviews
-	Batches     = oversight.Batches
-	Approvals   = sharing.Approvals
-	Sharing     = sharing.Sharing
-	Traffic     = sharing.Traffic
-	Health      = sharing.Health
-	Rules       = sharing.Rules
-	Roster      = sharing.Roster
-	Items       = sharing.Items
-	Recalls     = sharing.Recalls
-	Withheld    = sharing.Withheld
-	Corrections = sharing.Corrections
-	Counter     = counter.Counter
-	Inquiries   = counter.Inquiries
-	Complaints  = citizen.Complaints
-	Questions   = citizen.Questions
-	Disclosures = citizen.Disclosures
-	Topics      = citizen.Topics
-)
-
 // Login turns a one-time code into an officer. A code works once, whether or
 // not the page after it is ever seen. Codes is one.
 type Login interface {
@@ -58,7 +28,7 @@ type Login interface {
 type Config struct {
 	Self       exchange.Dept       // whose node this is
 	Population exchange.Population // zero: real people
-	Ledger     Ledger
+	Ledger     view.Ledger
 	Login      Login
 	// Admits reports whether an officer may read now. It is asked with each request: a
 	// session lasts no longer than its officer's key.
@@ -79,7 +49,7 @@ type Config struct {
 	// Purpose is what people call a purpose; nil shows codes.
 	Purpose func(p exchange.Purpose, lang string) string
 	// Catalogue may be nil: then items and fields are shown by their names.
-	Catalogue Catalogue
+	Catalogue view.Catalogue
 	Clock     func() time.Time
 	Log       *slog.Logger
 	// Observe, when not nil, is called once per request with the route's pattern.
@@ -89,33 +59,33 @@ type Config struct {
 
 	// The console leaves out the pages of those that are nil.
 	State       func() audit.NodeState
-	Audit       Audit
-	Sharing     Sharing
-	Traffic     Traffic
-	Health      Health
-	Flags       Flags
-	Reviews     Reviews
-	AdminLog    AdminLog
-	Decisions   Decisions
-	Complaints  Complaints
-	Emergencies Emergencies
-	Approvals   Approvals
-	Rules       Rules
-	Roster      Roster
-	Batches     Batches
+	Audit       view.Audit
+	Sharing     sharing.Sharing
+	Traffic     sharing.Traffic
+	Health      sharing.Health
+	Flags       oversight.Flags
+	Reviews     oversight.Reviews
+	AdminLog    web.AdminLog
+	Decisions   view.Decisions
+	Complaints  citizen.Complaints
+	Emergencies view.Emergencies
+	Approvals   sharing.Approvals
+	Rules       sharing.Rules
+	Roster      sharing.Roster
+	Batches     oversight.Batches
 	Staff       *staff.Directory
-	Signatures  Signatures
-	Disclosures Disclosures
-	Counter     Counter
-	Inquiries   Inquiries
+	Signatures  web.Signatures
+	Disclosures citizen.Disclosures
+	Counter     counter.Counter
+	Inquiries   counter.Inquiries
 	PortalURL   string // for Inquiries
 	// EndInquiry ends the portal session that a clerk has opened with Inquiries, unless its person is in serving.
 	EndInquiry  func(clerk exchange.Operator, serving ...exchange.Subject)
-	Topics      Topics
-	Items       Items
-	Recalls     Recalls
-	Withheld    Withheld
-	Corrections Corrections // needs Withheld
+	Topics      citizen.Topics
+	Items       sharing.Items
+	Recalls     sharing.Recalls
+	Withheld    sharing.Withheld
+	Corrections sharing.Corrections // needs Withheld
 }
 
 func (c *Config) check() error {

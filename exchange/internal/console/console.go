@@ -43,7 +43,7 @@ func New(cfg Config) (http.Handler, error) {
 type pages struct {
 	view.Reader
 	State    func() audit.NodeState
-	AdminLog AdminLog
+	AdminLog web.AdminLog
 	sharing  sharing.Deps
 	areas    []*web.Area
 }

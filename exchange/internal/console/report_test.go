@@ -12,6 +12,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/console"
+	"xinqiao/exchange/internal/console/oversight"
+	"xinqiao/exchange/internal/console/view"
 	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/oversight/detect"
 	"xinqiao/ledger/index"
@@ -19,7 +21,7 @@ import (
 
 // history counts two months of accesses in a real search index. Its rows and proofs are those of a replica.
 type history struct {
-	console.Audit
+	view.Audit
 	*replica
 	index   *index.Index
 	missing exchange.Missing
@@ -88,7 +90,7 @@ func (h *history) Span(q exchange.LedgerQuery) (first, last time.Time, err error
 }
 
 type (
-	anyFlags = console.Flags
+	anyFlags = oversight.Flags
 	noFlags  struct{ anyFlags }
 )
 

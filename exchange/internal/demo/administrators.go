@@ -11,7 +11,10 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/policy/rule"
 )
 
@@ -45,7 +48,7 @@ func (s Site) LogIn(ctx context.Context, c *http.Client, role exchange.AdminRole
 }
 
 // Suspend takes people off the site's roster, as xinqiao roster suspend does from afar.
-func (s Site) Suspend(ctx context.Context, c *http.Client, role exchange.AdminRole, who node.Suspension) ([]exchange.Operator, error) {
+func (s Site) Suspend(ctx context.Context, c *http.Client, role exchange.AdminRole, who admin.Suspension) ([]exchange.Operator, error) {
 	keys, err := s.keysOf(role)
 	if err != nil {
 		return nil, err
@@ -71,9 +74,9 @@ func (f *founder) administrators(dir string) (list []exchange.Administrator, err
 
 // SignRules has the owner and the security administrator sign what has changed in the
 // site's rules, one after the other, as xinqiao policy sign --bring-back does.
-func (s Site) SignRules(standing node.Standing, now time.Time) error {
+func (s Site) SignRules(standing governance.Standing, now time.Time) error {
 	return s.sign(func(keys *keyring.Keyring) error {
-		list, err := node.Signings(gm.Emmansun(), s.Dept, filepath.Join(filepath.Dir(s.Config), "rules"), standing, now, now.Add(year))
+		list, err := governance.Signings(gm.Emmansun(), s.Dept, filepath.Join(filepath.Dir(s.Config), "rules"), standing, now, now.Add(year))
 		for i := range list {
 			list[i].ConfirmRevived()
 			err = errors.Join(err, list[i].Sign(keys))
@@ -84,8 +87,8 @@ func (s Site) SignRules(standing node.Standing, now time.Time) error {
 
 // SignRoster has them sign who may ask, as xinqiao roster sign --bring-back does; nil operators are those
 // of the site's configuration.
-func (s Site) SignRoster(operators []node.Operator, standing node.Standing, now time.Time) error {
-	c, err := node.Load(s.Config)
+func (s Site) SignRoster(operators []host.Operator, standing governance.Standing, now time.Time) error {
+	c, err := host.Load(s.Config)
 	if err != nil {
 		return err
 	}
@@ -93,7 +96,7 @@ func (s Site) SignRoster(operators []node.Operator, standing node.Standing, now 
 		c.Operators = operators
 	}
 	return s.sign(func(keys *keyring.Keyring) error {
-		next, err := node.NextRoster(gm.Emmansun(), c, standing, now, now.Add(year))
+		next, err := host.NextRoster(gm.Emmansun(), c, standing, now, now.Add(year))
 		if err != nil || next == nil {
 			return err
 		}

@@ -14,12 +14,12 @@ const MaxNodes = 99
 // SetupCity is SetupFor with more members, up to MaxNodes. Those beyond the demo's six hold no data: their nodes only
 // replicate and verify the ledger. If there are more members than witnesses, the first are named as witnesses.
 func SetupCity(dir, engine string, now time.Time, people *Population, nodes, witnesses int) (*Network, error) {
-	depts := Departments()
+	depts := demodata.Departments()
 	if nodes < len(depts) || nodes > MaxNodes {
 		return nil, fmt.Errorf("%d nodes: want %d to %d", nodes, len(depts), MaxNodes)
 	}
 	for i := len(depts) + 1; i <= nodes; i++ {
-		depts = append(depts, Department{Dept: exchange.Dept(fmt.Sprintf("dept-%02d", i)),
+		depts = append(depts, demodata.Department{Dept: exchange.Dept(fmt.Sprintf("dept-%02d", i)),
 			Name: fmt.Sprintf("部门%02d", i), NameEN: fmt.Sprintf("Department %02d", i),
 			USCC: demodata.SyntheticUSCC(fmt.Sprintf("11990100MB1A001%02d", i))})
 	}

@@ -7,13 +7,14 @@ import (
 	"path/filepath"
 
 	"xinqiao/crypto/gm"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/policy"
 )
 
 // clerks work at the counters of housing and of the service centre. One witnesses for the other.
-func clerks() []node.Operator {
-	return []node.Operator{
+func clerks() []host.Operator {
+	return []host.Operator{
 		{ID: "clerk-1", Name: "王敏", Role: "case_handler", Key: "clerk-1/public.pem"},
 		{ID: "clerk-2", Name: "赵磊", Role: "case_handler", Key: "clerk-2/public.pem"},
 	}
@@ -23,8 +24,8 @@ func clerks() []node.Operator {
 const chief = "chief-1"
 
 // handlers work in the case systems of housing and of the service centre, and so have no keys.
-func handlers() []node.Operator {
-	return []node.Operator{
+func handlers() []host.Operator {
+	return []host.Operator{
 		{ID: "op-0421", Name: "孙丽", Role: "case_handler"},
 		{ID: "op-0436", Name: "吴刚", Role: "case_handler"},
 		{ID: "op-0458", Name: "郑洁", Role: "case_handler"},
@@ -33,12 +34,12 @@ func handlers() []node.Operator {
 }
 
 // enrolClerks adds the staff of a department with a counter to its configuration, and makes their keys.
-func (f *founder) enrolClerks(cfg *node.Config, dir string) error {
-	if !f.counters || cfg.Department != Zhujian && cfg.Department != centre {
+func (f *founder) enrolClerks(cfg *host.Config, dir string) error {
+	if !f.counters || cfg.Department != demodata.Zhujian && cfg.Department != centre {
 		return nil
 	}
 	cfg.Operators = append(cfg.Operators, handlers()...)
-	approver := node.Operator{ID: chief, Name: "刘建华", Role: policy.Supervisor, Key: chief + "/public.pem"}
+	approver := host.Operator{ID: chief, Name: "刘建华", Role: policy.Supervisor, Key: chief + "/public.pem"}
 	for _, clerk := range append(clerks(), approver) {
 		if err := f.makeOperatorKey(clerk, dir); err != nil {
 			return err
@@ -49,7 +50,7 @@ func (f *founder) enrolClerks(cfg *node.Config, dir string) error {
 }
 
 // makeOperatorKey writes an operator's keyring and public key in the department's directory.
-func (f *founder) makeOperatorKey(o node.Operator, dir string) error {
+func (f *founder) makeOperatorKey(o host.Operator, dir string) error {
 	keys, err := f.newKeys(filepath.Join(dir, string(o.ID)))
 	if err != nil {
 		return err
@@ -63,8 +64,8 @@ func (s *story) tryCounter(ctx context.Context) error {
 	s.suggest("在住建窗口为 "+UnmarriedName+"（"+Unmarried().ID+"）办件：在两个标签页中打开签名页，一人登录办理，另一人见证。节点地址和密钥：",
 		"Take an application from "+UnmarriedName+" ("+Unmarried().ID+") at housing's counter. Open the signer page\n"+
 			"  in two tabs: one clerk logs in, and the other witnesses. The node and their keys:",
-		s.cluster.Site(Zhujian).URL)
-	if err := s.showKeys(ctx, Zhujian, "clerk-1", "clerk-2"); err != nil {
+		s.cluster.Site(demodata.Zhujian).URL)
+	if err := s.showKeys(ctx, demodata.Zhujian, "clerk-1", "clerk-2"); err != nil {
 		return err
 	}
 	s.suggest("服务中心的窗口还可以代群众查询：", "The service centre's counter also takes citizens' inquiries:",

@@ -14,6 +14,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
@@ -21,9 +22,9 @@ import (
 
 // prove verifies the evidence of two requests, and then a forgery that the Merkle proof exposes.
 func (s *story) prove(ctx context.Context) error {
-	exporter, index := Zhujian, s.allowed.Receipt.Index
-	if s.killed == Zhujian {
-		exporter = Minzheng
+	exporter, index := demodata.Zhujian, s.allowed.Receipt.Index
+	if s.killed == demodata.Zhujian {
+		exporter = demodata.Minzheng
 	}
 	file, err := s.cluster.Client(exporter).Evidence(ctx, index, s.denied.Receipt.Index)
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/policy/calendar"
 )
 
@@ -155,12 +156,12 @@ func allAtOnce(n int, run func(i int) error) error {
 
 // startInProcess waits until the node is ready. The caller stops a node that is not nil, even after an error.
 func (s *story) startInProcess(ctx context.Context, site Site, clock func() time.Time) (*node.Node, error) {
-	cfg, err := node.Load(site.Config)
+	cfg, err := host.Load(site.Config)
 	if err != nil {
 		return nil, err
 	}
 	cfg.Channel = "tls13" // its handshakes are cheaper
-	n, err := node.Start(ctx, cfg, node.Options{Clock: clock, Log: slog.New(slog.DiscardHandler)})
+	n, err := node.Start(ctx, cfg, host.Options{Clock: clock, Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // fewestPublished is the least number of ratings or complaints that the public site does not suppress.
@@ -44,7 +45,7 @@ func (h *history) planCases() {
 			q := requestUnder(consentFor(who, exchange.Case(fmt.Sprint("SYNTHETIC-DENIED-", i)), 1).Covered, "")
 			q.Operator = staff[i].ID
 			h.requests.Add(1)
-			_, err := h.ask(ctx, Zhujian, q, exchange.Refused)
+			_, err := h.ask(ctx, demodata.Zhujian, q, exchange.Refused)
 			return err
 		})
 	}
@@ -81,11 +82,12 @@ func (h *history) open(ctx context.Context, lead exchange.Dept, plan cases.Plan,
 func (h *history) house(ctx context.Context, plan cases.Plan, by exchange.Operator) error {
 	plan.Matter = StoryMatter
 	plan.Materials = []cases.Material{{Ref: cases.Ref{Party: "applicant", Need: "homes"}}}
-	c, err := h.open(ctx, Zhujian, plan, by)
+	c, err := h.open(ctx, demodata.Zhujian, plan, by)
 	if err != nil {
 		return err
 	}
-	_, err = h.cluster.Client(Zhujian).DecideCase(ctx, c.ID, cases.Closing{Operator: by, Result: cases.Approved})
+	_, err = h.cluster.Client(demodata.Zhujian).DecideCase(ctx, c.ID, cases.Closing{Operator: by,
+		Result: cases.Approved})
 	return err
 }
 
@@ -94,11 +96,11 @@ func (h *history) retire(ctx context.Context, plan cases.Plan, by exchange.Opera
 	plan.Matter = RetirementMatter
 	plan.Without = []string{"award"}
 	plan.Materials = []cases.Material{{Ref: cases.Ref{Party: "applicant", Need: "contributions"}}}
-	c, err := h.open(ctx, Renshe, plan, by)
+	c, err := h.open(ctx, demodata.Renshe, plan, by)
 	if err != nil {
 		return err
 	}
-	lead := h.cluster.Client(Renshe)
+	lead := h.cluster.Client(demodata.Renshe)
 	for _, r := range []cases.Report{{Step: "eligibility", State: cases.Decided, Result: cases.Approved},
 		{Step: "pension", State: cases.Accepted}, {Step: "pension", State: cases.Decided, Result: cases.Approved}} {
 		r.Operator = by
@@ -131,7 +133,7 @@ func (h *history) rate(ctx context.Context, who exchange.Subject, level citizen.
 
 // wrongName: somebody gives the wife's number with another name, and the case stops.
 func (s *story) wrongName(ctx context.Context) error {
-	c, err := s.submit(ctx, Zhujian, cases.Plan{Matter: StoryMatter, Case: "ZJ-2026-0421",
+	c, err := s.submit(ctx, demodata.Zhujian, cases.Plan{Matter: StoryMatter, Case: "ZJ-2026-0421",
 		Parties: []cases.Person{{Role: "applicant", Name: "张三", Subject: Wife()}}}, handlers()[0].ID)
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/citizen/public"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // planMisuse adds two flags to last month. One operator looks up strangers, who complain, and a review finds misuse.
@@ -32,7 +33,7 @@ func (h *history) planMisuse() {
 func (h *history) lookUp(ctx context.Context, people []exchange.Subject, number exchange.Case,
 	by exchange.Operator) error {
 	err := allAtOnce(len(people), func(i int) error {
-		use := routineUse{consentFor(people[i], number, 1).Covered, Zhujian, "公共租赁住房管理办法 第七条"}
+		use := routineUse{consentFor(people[i], number, 1).Covered, demodata.Zhujian, "公共租赁住房管理办法 第七条"}
 		return h.useRoutinely(ctx, use, by)
 	})
 	if err == nil {
@@ -47,7 +48,7 @@ func (h *history) findMisuse(ctx context.Context, of exchange.Operator) error {
 	if err != nil {
 		return err
 	}
-	first, err := h.enterConsole(ctx, Zhujian, exchange.SecurityAdmin)
+	first, err := h.enterConsole(ctx, demodata.Zhujian, exchange.SecurityAdmin)
 	if err != nil {
 		return err
 	}
@@ -60,7 +61,7 @@ func (h *history) findMisuse(ctx context.Context, of exchange.Operator) error {
 	if err != nil {
 		return err
 	}
-	second, err := h.enterConsole(ctx, Zhujian, exchange.AuditAdmin)
+	second, err := h.enterConsole(ctx, demodata.Zhujian, exchange.AuditAdmin)
 	if err != nil {
 		return err
 	}

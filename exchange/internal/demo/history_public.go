@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/citizen/public"
 	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // siteDir is where the tour builds the public site.
@@ -36,13 +37,18 @@ type pastShare struct {
 // planShares has every department answer a share request. The rules already permit those that are granted.
 func (h *history) planShares() {
 	for i, share := range []pastShare{
-		{Zhujian, Gongan, HouseholdRecord, "name:value", StoryPurpose, "公租房年度复核", ""},
-		{Gongan, Minzheng, MarriageRecord, "marital_status:value", "birth-registration", "出生户口补登", ""},
-		{Zhujian, Renshe, InsuranceRecord, "status:value", "retirement", "退休提取住房公积金", ""},
-		{Minzheng, Zhujian, PropertyRecord, "status:value", "social-subsidy", "低保家庭财产核对", ""},
-		{Weijian, Shuiwu, IncomeCertificate, "taxable_income:value", "social-subsidy", "医疗救助对象筛查",
+		{demodata.Zhujian, demodata.Gongan, demodata.HouseholdRecord, "name:value", demodata.StoryPurpose, "公租房年度复核",
+			""},
+		{demodata.Gongan, demodata.Minzheng, demodata.MarriageRecord, "marital_status:value", "birth-registration",
+			"出生户口补登", ""},
+		{demodata.Zhujian, demodata.Renshe, demodata.InsuranceRecord, "status:value", "retirement", "退休提取住房公积金", ""},
+		{demodata.Minzheng, demodata.Zhujian, demodata.PropertyRecord, "status:value", "social-subsidy", "低保家庭财产核对",
+			""},
+		{demodata.Weijian, demodata.Shuiwu, demodata.IncomeCertificate, "taxable_income:value", "social-subsidy",
+			"医疗救助对象筛查",
 			"收入金额超出履职所需，请改为申请核验收入是否低于标准"},
-		{Minzheng, Weijian, BirthCertificate, "child_name:value", "social-subsidy", "儿童福利对象摸排",
+		{demodata.Minzheng, demodata.Weijian, demodata.BirthCertificate, "child_name:value", "social-subsidy",
+			"儿童福利对象摸排",
 			"申请未说明具体事项，且涉及未成年人的敏感个人信息"},
 	} {
 		h.add(h.earlier[i%busyDays], busyHour, func(ctx context.Context) error { return h.answerShare(ctx, share) })
@@ -50,7 +56,8 @@ func (h *history) planShares() {
 }
 
 func (h *history) answerShare(ctx context.Context, share pastShare) error {
-	request, err := h.nodes[share.requester].Share(ctx, governance.ShareAct{Kind: "request", Document: "虚构函1号",
+	request, err := h.nodes[share.requester].Publisher().Share(ctx, governance.ShareAct{Kind: "request",
+		Document: "虚构函1号",
 		Wanted: &governance.CharterGrant{Provider: share.provider, Requester: share.requester, Item: share.item,
 			Views: []string{share.view}, Purposes: []exchange.Purpose{share.purpose}, Scenario: share.scenario,
 			Basis: "政务数据共享条例 第二十条", From: h.now(), To: h.now().Add(year)}})
@@ -66,7 +73,7 @@ func (h *history) answerShare(ctx context.Context, share pastShare) error {
 			return err
 		}
 		step.Request = request.ID
-		if _, err := h.nodes[share.provider].Share(ctx, step); err != nil {
+		if _, err := h.nodes[share.provider].Publisher().Share(ctx, step); err != nil {
 			return err
 		}
 	}

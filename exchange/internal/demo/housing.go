@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // HousingPlan returns the couple's application for public rental housing. The housing department's own system
@@ -49,7 +50,7 @@ func SignOnPaper(draft cases.Case) cases.Application {
 // apply is the first scene: two calls get every material of the couple's application. It leaves case.json, and
 // plan.json for the reader's own case.
 func (s *story) apply(ctx context.Context) error {
-	counter := s.cluster.Client(Zhujian).In(s.Lang)
+	counter := s.cluster.Client(demodata.Zhujian).In(s.Lang)
 	draft, err := counter.PlanCase(ctx, HousingPlan("ZJ-2026-0416"))
 	if err != nil {
 		return err

@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/material"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/supply/source/vault"
 )
 
@@ -21,7 +22,7 @@ func TestIssue(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, d := range Departments() {
+		for _, d := range demodata.Departments() {
 			dir := t.TempDir()
 			v, err := vault.Open(dir, k, e)
 			if err != nil {
@@ -50,9 +51,9 @@ func TestIssuedVerify(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, d := range Departments() {
-		for _, c := range Catalogue(d.Dept) {
-			if c.Item == AssistanceCertificate || c.NeedsLists() {
+	for _, d := range demodata.Departments() {
+		for _, c := range demodata.Catalogue(d.Dept) {
+			if c.Item == demodata.AssistanceCertificate || c.NeedsLists() {
 				continue // nobody has one to begin with, or it is signed when requested
 			}
 			r := of(p, d.Dept, c.Item)[0]
@@ -101,7 +102,7 @@ func TestIssueFails(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if n, err := Issue(e, refuser{}, gm.Digest{7}, v, Minzheng, population(t), today()); n != 0 || !errors.Is(err, errRefused) {
+	if n, err := Issue(e, refuser{}, gm.Digest{7}, v, demodata.Minzheng, population(t), today()); n != 0 || !errors.Is(err, errRefused) {
 		t.Errorf("%d issued by nobody: %v", n, err)
 	}
 }
@@ -121,7 +122,7 @@ func BenchmarkIssue(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		if _, err := Issue(e, k, gm.Digest{7}, v, Gongan, p, today()); err != nil {
+		if _, err := Issue(e, k, gm.Digest{7}, v, demodata.Gongan, p, today()); err != nil {
 			b.Fatal(err)
 		}
 	}

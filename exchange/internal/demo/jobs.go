@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 )
 
@@ -20,20 +21,20 @@ func (s *story) tryOtherJobs(ctx context.Context) error {
 	}{
 		{"以住建负责人身份批准窗口的未成年人查询，或确认批量查询：",
 			"As housing's supervisor, approve a request about a child at the counter, or confirm a batch:",
-			Zhujian, []string{chief}},
+			demodata.Zhujian, []string{chief}},
 		{"以住建系统管理员身份查看节点状态：", "As housing's system administrator, check the node's state:",
-			Zhujian, []string{"system"}},
+			demodata.Zhujian, []string{"system"}},
 		{"住建申请民政的数据后，由民政的业务负责人审批；修改规则还须安全管理员签署：",
 			"After housing applies for data of civil affairs, approve it as their owner.\n" +
 				"  A change of their rules also needs their security administrator:",
-			Minzheng, []string{"owner", "security"}},
+			demodata.Minzheng, []string{"owner", "security"}},
 		{"以卫健业务负责人身份答复一份待审批的共享申请：",
 			"As health's owner, answer a share request that is already waiting:",
-			Weijian, []string{"owner"}},
+			demodata.Weijian, []string{"owner"}},
 		{"在人社比对名单 " + roll + " ：经办人在“数据比对”上传并签署，再由负责人签署：",
 			"Match the list " + roll + " at social security.\n" +
 				"  The clerk uploads it under Matches and signs, and then the supervisor signs:",
-			Renshe, []string{"clerk-1", chief}},
+			demodata.Renshe, []string{"clerk-1", chief}},
 		{"以服务中心安全管理员身份答复群众的投诉和点题：",
 			"As the service centre's security administrator, answer citizens' complaints and topic requests:",
 			centre, []string{"security"}},

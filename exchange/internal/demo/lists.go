@@ -16,8 +16,9 @@ import (
 func issueLists(v *vault.Vault, dept exchange.Dept, p *Population, now time.Time) error {
 	month := max(exchange.MonthOf(now), exchange.MonthOf(time.Now())) // the tour's network is founded in the past
 	rowsOf := map[exchange.Item]func(*resident, exchange.Month) []map[exchange.Field]string{
-		MarriageHistory: marriageRows, Contributions: contributionRows, AnnualIncome: incomeRows,
-		Properties: propertyRows,
+		demodata.MarriageHistory: marriageRows, demodata.Contributions: contributionRows,
+		demodata.AnnualIncome: incomeRows,
+		demodata.Properties:   propertyRows,
 	}
 	for _, c := range demodata.ListItems(dept) {
 		var all []vault.SubjectRows

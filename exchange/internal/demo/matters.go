@@ -14,6 +14,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // The demo's matters beside StoryMatter, which is public rental housing.
@@ -62,11 +63,14 @@ func Newborn() exchange.Subject {
 
 // addNewborn gives the health department Newborn's birth certificate. She is not among Subjects, who are citizens.
 func (p *Population) addNewborn() error {
-	i := slices.IndexFunc(Catalogue(Weijian), func(c exchange.CatalogueItem) bool { return c.Item == BirthCertificate })
-	record, err := complete(Catalogue(Weijian)[i], row{subject: Newborn(), values: map[exchange.Field]string{
-		"certificate_no": Newborn().ID, "child_name": NewbornName, "born_on": Newborn().BirthDate,
-		"mother_name": WifeName, "mother_id_no": Wife().ID, "father_name": HusbandName, "father_id_no": Husband().ID,
-		"hospital": "示例市妇幼保健院"}})
-	p.records[Weijian] = append(p.records[Weijian], record)
+	i := slices.IndexFunc(demodata.Catalogue(demodata.Weijian),
+		func(c exchange.CatalogueItem) bool { return c.Item == demodata.BirthCertificate })
+	record, err := complete(demodata.Catalogue(demodata.Weijian)[i],
+		row{subject: Newborn(), values: map[exchange.Field]string{
+			"certificate_no": Newborn().ID, "child_name": NewbornName, "born_on": Newborn().BirthDate,
+			"mother_name": WifeName, "mother_id_no": Wife().ID, "father_name": HusbandName,
+			"father_id_no": Husband().ID,
+			"hospital":     "示例市妇幼保健院"}})
+	p.records[demodata.Weijian] = append(p.records[demodata.Weijian], record)
 	return err
 }

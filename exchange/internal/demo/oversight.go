@@ -10,6 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // snooper is a case handler who reads about people without a reason.
@@ -53,7 +54,7 @@ func (s *story) snoop(ctx context.Context) error {
 // awaitFlag returns housing's newest open flag about an operator, once it has at least n entries.
 func (s *story) awaitFlag(ctx context.Context, about exchange.Operator, n int) (flag exchange.Flag, err error) {
 	err = poll(ctx, "the operator's flag", func() (bool, error) {
-		page, err := s.cluster.Client(Zhujian).Flags(ctx, exchange.FlagQuery{State: exchange.FlagOpen})
+		page, err := s.cluster.Client(demodata.Zhujian).Flags(ctx, exchange.FlagQuery{State: exchange.FlagOpen})
 		i := slices.IndexFunc(page.Flags, func(f exchange.Flag) bool { return f.Operator == about })
 		if i >= 0 {
 			flag = page.Flags[i]
@@ -68,18 +69,18 @@ func (s *story) askByDuty(ctx context.Context, subject exchange.Subject, number 
 	want ...any) (exchange.Answer, error) {
 	form := exchange.DutyForm{Covered: consentFor(subject, number, 5).Covered,
 		Statutes: []exchange.Statute{{Act: "公共租赁住房管理办法", Article: "第七条", Duty: "审核申请人的婚姻状况"}}}
-	duty, err := s.cluster.Client(Zhujian).RegisterDuty(ctx, client.NewKey(), form)
+	duty, err := s.cluster.Client(demodata.Zhujian).RegisterDuty(ctx, client.NewKey(), form)
 	if err != nil {
 		return exchange.Answer{}, err
 	}
 	q := requestUnder(form.Covered, duty.ID)
 	q.Operator = by
-	return s.ask(ctx, Zhujian, q, want...)
+	return s.ask(ctx, demodata.Zhujian, q, want...)
 }
 
 // tryConsole prints how to enter housing's console, where the flag and the emergency wait.
 func (s *story) tryConsole(ctx context.Context) error {
-	site := s.cluster.Site(Zhujian)
+	site := s.cluster.Site(demodata.Zhujian)
 	link, err := site.LogIn(ctx, s.cluster.http, exchange.AuditAdmin)
 	if err != nil {
 		return err
@@ -95,7 +96,7 @@ func (s *story) tryConsole(ctx context.Context) error {
 		"To sign a verdict (it needs two people), or to find, apply for and share data as the owner,\n"+
 			"  open the signer page, enter the node "+site.URL+" and use these keys:",
 		s.signerPage())
-	if err := s.showKeys(ctx, Zhujian, "audit", "security", "owner"); err != nil {
+	if err := s.showKeys(ctx, demodata.Zhujian, "audit", "security", "owner"); err != nil {
 		return err
 	}
 	if err := s.tryCounter(ctx); err != nil || !s.Tour {

@@ -13,9 +13,9 @@ import (
 // What the demo's story is about: a couple applies for housing support
 // (住房保障资格核定) and 住建 asks 民政 for their marriage record.
 const (
-	StoryMatter  exchange.Matter  = "000725001000"
-	StoryPurpose exchange.Purpose = demodata.StoryPurpose
-	StoryCase    exchange.Case    = "ZJ-2026-0417"
+	StoryMatter exchange.Matter = "000725001000"
+
+	StoryCase exchange.Case = "ZJ-2026-0417"
 )
 
 // Names of the people whom a story can rely on.
@@ -91,8 +91,8 @@ func People() (*Population, error) {
 		p.subjects = append(p.subjects, r.subject())
 		p.residents[r.subject()] = r
 	}
-	for _, d := range Departments() {
-		for _, c := range Catalogue(d.Dept) {
+	for _, d := range demodata.Departments() {
+		for _, c := range demodata.Catalogue(d.Dept) {
 			for _, row := range t.rows(c.Item) {
 				r, err := complete(c, row)
 				if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/policy/catalogue"
 )
 
@@ -52,8 +53,10 @@ func TestCounts(t *testing.T) {
 		dept exchange.Dept
 		item exchange.Item
 		min  int
-	}{{Gongan, HouseholdRecord, 250}, {Minzheng, MarriageRecord, 150}, {Renshe, InsuranceRecord, 100}, {Shuiwu, IncomeCertificate, 80},
-		{Zhujian, PropertyRecord, 40}, {Weijian, BirthCertificate, 40}, {Weijian, PractisingLicence, 5}} {
+	}{{demodata.Gongan, demodata.HouseholdRecord, 250}, {demodata.Minzheng, demodata.MarriageRecord, 150},
+		{demodata.Renshe, demodata.InsuranceRecord, 100}, {demodata.Shuiwu, demodata.IncomeCertificate, 80},
+		{demodata.Zhujian, demodata.PropertyRecord, 40}, {demodata.Weijian, demodata.BirthCertificate, 40},
+		{demodata.Weijian, demodata.PractisingLicence, 5}} {
 		n := len(of(p, c.dept, c.item))
 		t.Logf("%s: %d", c.item, n)
 		if n < c.min {
@@ -65,23 +68,24 @@ func TestCounts(t *testing.T) {
 func TestEveryFieldIsThere(t *testing.T) {
 	t.Parallel()
 	want := map[exchange.Item][]exchange.Field{
-		MarriageRecord:    {"record_no", "marital_status", "registered_on", "registry", "holder_name", "holder_id_no", "spouse_name", "spouse_id_no", "certificate_no", "remarks", "photo"},
-		HouseholdRecord:   {"name", "sex", "birth_date", "id_no", "ethnicity", "address", "household_no", "relation_to_head", "photo"},
-		InsuranceRecord:   {"name", "id_no", "insured_since", "months_paid", "employer_name", "employer_uscc", "status", "monthly_base"},
-		IncomeCertificate: {"name", "id_no", "year", "taxable_income", "tax_paid", "certificate_no", "issued_on"},
-		PropertyRecord:    {"name", "id_no", "property_no", "address", "area_sqm", "registered_on", "mortgage", "status"},
-		BirthCertificate:  {"certificate_no", "child_name", "born_on", "mother_name", "mother_id_no", "father_name", "father_id_no", "hospital"},
-		PractisingLicence: {"name", "id_no", "licence_no", "category", "valid_from", "valid_to", "status"},
+		demodata.MarriageRecord:  {"record_no", "marital_status", "registered_on", "registry", "holder_name", "holder_id_no", "spouse_name", "spouse_id_no", "certificate_no", "remarks", "photo"},
+		demodata.HouseholdRecord: {"name", "sex", "birth_date", "id_no", "ethnicity", "address", "household_no", "relation_to_head", "photo"},
+		demodata.InsuranceRecord: {"name", "id_no", "insured_since", "months_paid", "employer_name", "employer_uscc", "status", "monthly_base"},
+		demodata.IncomeCertificate: {"name", "id_no", "year", "taxable_income", "tax_paid", "certificate_no",
+			"issued_on"},
+		demodata.PropertyRecord:    {"name", "id_no", "property_no", "address", "area_sqm", "registered_on", "mortgage", "status"},
+		demodata.BirthCertificate:  {"certificate_no", "child_name", "born_on", "mother_name", "mother_id_no", "father_name", "father_id_no", "hospital"},
+		demodata.PractisingLicence: {"name", "id_no", "licence_no", "category", "valid_from", "valid_to", "status"},
 	}
 	// Everything else has a value in every record.
 	mayBeEmpty := map[exchange.Field]bool{"remarks": true, "spouse_name": true, "spouse_id_no": true, "photo": true}
 	p := population(t)
-	for _, d := range Departments() {
+	for _, d := range demodata.Departments() {
 		for _, r := range p.Records(d.Dept) {
 			var got []exchange.Field
 			for _, f := range r.Fields {
 				got = append(got, f.Field)
-				if f.Value == "" && (!mayBeEmpty[f.Field] || r.Item != MarriageRecord) {
+				if f.Value == "" && (!mayBeEmpty[f.Field] || r.Item != demodata.MarriageRecord) {
 					t.Errorf("%s: a record has no %s", r.Item, f.Field)
 				}
 			}
@@ -95,8 +99,8 @@ func TestEveryFieldIsThere(t *testing.T) {
 func TestCatalogue(t *testing.T) {
 	t.Parallel()
 	items := 0
-	for _, d := range Departments() {
-		for _, c := range Catalogue(d.Dept) {
+	for _, d := range demodata.Departments() {
+		for _, c := range demodata.Catalogue(d.Dept) {
 			items++
 			if c.Holder != d.Dept || c.Provider != d.USCC {
 				t.Errorf("%s of %s is held by %s, provided by %s", c.Item, d.Dept, c.Holder, c.Provider)
@@ -116,7 +120,7 @@ func TestCatalogue(t *testing.T) {
 	if items < 12 {
 		t.Errorf("%d items", items)
 	}
-	if len(Catalogue("nobody")) != 0 {
+	if len(demodata.Catalogue("nobody")) != 0 {
 		t.Error("a department that is not there holds something")
 	}
 }
@@ -141,7 +145,7 @@ func TestNobodyIsReal(t *testing.T) {
 		}
 		seen[s] = true
 	}
-	for _, d := range Departments() {
+	for _, d := range demodata.Departments() {
 		synthetic(string(d.Dept)+"'s code", exchange.Subject{Kind: exchange.Organisation, ID: d.USCC})
 		for _, r := range p.Records(d.Dept) {
 			for _, f := range r.Fields {
@@ -162,7 +166,7 @@ func TestNobodyIsReal(t *testing.T) {
 func TestOneRecordEach(t *testing.T) {
 	t.Parallel()
 	p := population(t)
-	for _, d := range Departments() {
+	for _, d := range demodata.Departments() {
 		seen := map[string]bool{}
 		for _, r := range p.Records(d.Dept) {
 			key := string(r.Item) + r.Subject.ID
@@ -180,7 +184,7 @@ func TestOneRecordEach(t *testing.T) {
 func TestSpousesShareARecord(t *testing.T) {
 	t.Parallel()
 	p := population(t)
-	records := of(p, Minzheng, MarriageRecord)
+	records := of(p, demodata.Minzheng, demodata.MarriageRecord)
 	byID := map[string]Record{}
 	holders := map[string]int{} // by record number
 	for _, r := range records {
@@ -191,7 +195,7 @@ func TestSpousesShareARecord(t *testing.T) {
 		if r.Value("holder_id_no") != r.Subject.ID {
 			t.Error("a record is about another person than its holder")
 		}
-		home, ok := find(p, Gongan, HouseholdRecord, r.Subject)
+		home, ok := find(p, demodata.Gongan, demodata.HouseholdRecord, r.Subject)
 		if !ok || home.Value("name") != r.Value("holder_name") {
 			t.Error("public security and civil affairs know a person by two names")
 		}
@@ -220,9 +224,9 @@ func TestSpousesShareARecord(t *testing.T) {
 func TestParentsAreOlder(t *testing.T) {
 	t.Parallel()
 	p := population(t)
-	for _, r := range of(p, Weijian, BirthCertificate) {
+	for _, r := range of(p, demodata.Weijian, demodata.BirthCertificate) {
 		for _, parent := range []exchange.Field{"mother", "father"} {
-			home, ok := find(p, Gongan, HouseholdRecord, exchange.Subject{Kind: exchange.Person, ID: r.Value(parent + "_id_no")})
+			home, ok := find(p, demodata.Gongan, demodata.HouseholdRecord, exchange.Subject{Kind: exchange.Person, ID: r.Value(parent + "_id_no")})
 			if !ok || home.Value("name") != r.Value(parent+"_name") {
 				t.Fatalf("the %s of a child is not on record", parent)
 			}
@@ -245,7 +249,7 @@ func TestHouseholdsAndDates(t *testing.T) {
 	t.Parallel()
 	p := population(t)
 	heads := map[string]int{}
-	for _, r := range of(p, Gongan, HouseholdRecord) {
+	for _, r := range of(p, demodata.Gongan, demodata.HouseholdRecord) {
 		if r.Value("relation_to_head") == "户主" {
 			heads[r.Value("household_no")]++
 		} else {
@@ -263,8 +267,8 @@ func TestHouseholdsAndDates(t *testing.T) {
 			t.Errorf("household %s has %d heads", no, n)
 		}
 	}
-	for _, d := range Departments() {
-		for _, c := range Catalogue(d.Dept) {
+	for _, d := range demodata.Departments() {
+		for _, c := range demodata.Catalogue(d.Dept) {
 			for _, r := range of(p, d.Dept, c.Item) {
 				for _, f := range c.Fields {
 					if f.Type != "date" {
@@ -284,7 +288,7 @@ func TestCast(t *testing.T) {
 	t.Parallel()
 	p := population(t)
 	name := func(s exchange.Subject) string {
-		r, ok := find(p, Gongan, HouseholdRecord, s)
+		r, ok := find(p, demodata.Gongan, demodata.HouseholdRecord, s)
 		if !ok {
 			return ""
 		}
@@ -296,28 +300,28 @@ func TestCast(t *testing.T) {
 			t.Errorf("%s is %q", want, got)
 		}
 	}
-	marriage, ok := find(p, Minzheng, MarriageRecord, Wife())
+	marriage, ok := find(p, demodata.Minzheng, demodata.MarriageRecord, Wife())
 	if !ok || marriage.Value("marital_status") != "已婚" || marriage.Value("spouse_name") != HusbandName || len(marriage.Fields) != 11 {
 		t.Errorf("the couple's record: %v", marriage.Item)
 	}
-	if _, ok := find(p, Minzheng, MarriageRecord, Unmarried()); ok {
+	if _, ok := find(p, demodata.Minzheng, demodata.MarriageRecord, Unmarried()); ok {
 		t.Error("there is a marriage record of the unmarried")
 	}
-	if r, ok := find(p, Minzheng, MarriageRecord, Widow()); !ok || r.Value("marital_status") != "丧偶" {
+	if r, ok := find(p, demodata.Minzheng, demodata.MarriageRecord, Widow()); !ok || r.Value("marital_status") != "丧偶" {
 		t.Error("the widow is none")
 	}
 	for _, s := range []exchange.Subject{Wife(), Husband()} {
-		if _, ok := find(p, Zhujian, PropertyRecord, s); ok {
+		if _, ok := find(p, demodata.Zhujian, demodata.PropertyRecord, s); ok {
 			t.Error("the couple owns a home and asks for support")
 		}
-		if r, ok := find(p, Renshe, InsuranceRecord, s); !ok || len(r.Value("months_paid")) != 2 {
+		if r, ok := find(p, demodata.Renshe, demodata.InsuranceRecord, s); !ok || len(r.Value("months_paid")) != 2 {
 			t.Error("one of the couple is not insured")
 		}
-		if _, ok := find(p, Shuiwu, IncomeCertificate, s); !ok {
+		if _, ok := find(p, demodata.Shuiwu, demodata.IncomeCertificate, s); !ok {
 			t.Error("one of the couple has no income certificate")
 		}
 	}
-	if _, ok := find(p, Weijian, BirthCertificate, Child()); !ok {
+	if _, ok := find(p, demodata.Weijian, demodata.BirthCertificate, Child()); !ok {
 		t.Error("the child has no birth certificate")
 	}
 }
@@ -328,7 +332,7 @@ func TestRareNamesSurvive(t *testing.T) {
 	t.Parallel()
 	p := population(t)
 	var all []string
-	for _, r := range of(p, Gongan, HouseholdRecord) {
+	for _, r := range of(p, demodata.Gongan, demodata.HouseholdRecord) {
 		all = append(all, r.Value("name"))
 	}
 	joined := strings.Join(all, " ")

@@ -9,10 +9,11 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // centre hosts the citizen portal, as the baseline says.
-const centre = Renshe
+const centre = demodata.Renshe
 
 // listAccesses logs in to the portal as the wife, and has her list of accesses verified.
 func (s *story) listAccesses(ctx context.Context) error {

@@ -7,13 +7,16 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // rows returns what is on record of an item.
 func (t *town) rows(item exchange.Item) []row {
 	from := map[exchange.Item]func(*resident) map[exchange.Field]string{
-		MarriageRecord: marriageRow, HouseholdRecord: householdRow, InsuranceRecord: insuranceRow, IncomeCertificate: incomeRow,
-		PropertyRecord: propertyRow, BirthCertificate: t.birthRow, PractisingLicence: licenceRow,
+		demodata.MarriageRecord: marriageRow, demodata.HouseholdRecord: householdRow,
+		demodata.InsuranceRecord: insuranceRow, demodata.IncomeCertificate: incomeRow,
+		demodata.PropertyRecord: propertyRow, demodata.BirthCertificate: t.birthRow,
+		demodata.PractisingLicence: licenceRow,
 	}[item]
 	if from == nil {
 		return nil // issued by hand, or a list

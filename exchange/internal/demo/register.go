@@ -18,7 +18,8 @@ import (
 
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/supply/source"
 	"xinqiao/exchange/internal/supply/source/department"
 	"xinqiao/exchange/internal/supply/source/service"
@@ -50,7 +51,7 @@ func (r *register) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 		}
 	}
 	answer := map[string]any{"code": "none"}
-	for _, record := range r.people.Records(Minzheng) {
+	for _, record := range r.people.Records(demodata.Minzheng) {
 		if record.Subject.ID == id {
 			values := map[string]string{"subject": id}
 			for _, f := range record.Fields {
@@ -84,17 +85,18 @@ func (r *register) attach(n *Network) error {
 	}
 	r.server = &http.Server{Handler: r, ReadHeaderTimeout: 5 * time.Second, ErrorLog: log.New(io.Discard, "", 0)}
 	go r.server.ServeTLS(l, crt, pem)
-	if err := attachTo(n.Site(Minzheng), MarriageRecord, "https://"+l.Addr().String()+"/marriages"); err != nil {
+	if err := attachTo(n.Site(demodata.Minzheng), demodata.MarriageRecord,
+		"https://"+l.Addr().String()+"/marriages"); err != nil {
 		return err
 	}
-	return attachTo(n.Site(Shuiwu), IncomeCertificate, "https://127.0.0.1:1/nobody-listens")
+	return attachTo(n.Site(demodata.Shuiwu), demodata.IncomeCertificate, "https://127.0.0.1:1/nobody-listens")
 }
 
 // attachTo has a department's node ask a service of the register's kind for one item.
 func attachTo(site Site, item exchange.Item, url string) error {
 	q := service.Item{About: exchange.Person, Path: "/{subject}", Record: "/record", Subject: "/subject",
 		Fields: map[exchange.Field]string{}}
-	for _, c := range Catalogue(site.Dept) {
+	for _, c := range demodata.Catalogue(site.Dept) {
 		for _, f := range c.Fields {
 			if c.Item == item {
 				q.Fields[f.Name] = "/" + string(f.Name)
@@ -110,16 +112,16 @@ func attachTo(site Site, item exchange.Item, url string) error {
 		TokenFile: "../register.token",
 		None:      map[string]string{"/code": "none"}, Found: map[string]string{"/code": "found"},
 		Items: map[exchange.Item]service.Item{item: q}}}}
-	return configure(site, func(cfg *node.Config) { cfg.Sources = sources })
+	return configure(site, func(cfg *host.Config) { cfg.Sources = sources })
 }
 
 // configure changes the configuration file of a node that has not started yet.
-func configure(site Site, change func(*node.Config)) error {
+func configure(site Site, change func(*host.Config)) error {
 	text, err := os.ReadFile(site.Config)
 	if err != nil {
 		return err
 	}
-	var cfg node.Config
+	var cfg host.Config
 	if err := yaml.Unmarshal(text, &cfg); err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/policy"
 	"xinqiao/policy/rule"
 )
@@ -21,9 +22,9 @@ var ruleFiles embed.FS
 // Rules returns every holder's shipped rules.
 func Rules() ([]policy.Rule, error) {
 	words := rule.Vocabulary{}
-	for _, d := range Departments() {
+	for _, d := range demodata.Departments() {
 		words.Depts = append(words.Depts, policy.Term{Code: string(d.Dept), ZH: d.Name, EN: d.NameEN})
-		words.Items = append(words.Items, Catalogue(d.Dept)...)
+		words.Items = append(words.Items, demodata.Catalogue(d.Dept)...)
 	}
 	raw, err := ruleFiles.ReadFile("rules/" + rule.BaselineFile)
 	if err != nil {
@@ -35,14 +36,15 @@ func Rules() ([]policy.Rule, error) {
 	}
 	words = words.WithBaseline(baseline)
 	var all []policy.Rule
-	for _, d := range Departments() {
+	for _, d := range demodata.Departments() {
 		files, err := filesOf(d.Dept)
 		if err != nil {
 			return nil, err
 		}
 		delete(files, rule.RestrictionsFile)
 		own := words
-		own.Items = append(Catalogue(d.Dept), words.Items...) // several departments hold deposits under one name
+		own.Items = append(demodata.Catalogue(d.Dept),
+			words.Items...) // several departments hold deposits under one name
 		bundle, err := rule.ParseBundle(files, own)
 		if err != nil {
 			return nil, fmt.Errorf("rules of %s: %w", d.Dept, err)
@@ -77,13 +79,13 @@ const ReadsPerConsent = 10
 // lies under a bound: the consent to register, and the question to ask under it.
 // It repeats after as many cases as there are certificates.
 func (p *Population) Subsidy(i int) (exchange.ConsentForm, exchange.Question) {
-	records := p.Records(Shuiwu)
+	records := p.Records(demodata.Shuiwu)
 	subject := records[i%len(records)].Subject
 	view := exchange.View{Field: "taxable_income", Mode: exchange.Predicate, Predicate: "taxable_income<=120000"}
 	number := exchange.Case(fmt.Sprintf("RS-2026-%04d", i))
 	form := consentFor(subject, number, ReadsPerConsent)
-	form.Provider, form.Matter, form.Purposes = Shuiwu, "000714003000", []exchange.Purpose{"social-subsidy"}
-	form.Views = []exchange.ItemView{{Item: IncomeCertificate, View: view}}
+	form.Provider, form.Matter, form.Purposes = demodata.Shuiwu, "000714003000", []exchange.Purpose{"social-subsidy"}
+	form.Views = []exchange.ItemView{{Item: demodata.IncomeCertificate, View: view}}
 	form.NotAfter = form.NotAfter.Truncate(24 * time.Hour)
 	return form, requestUnder(form.Covered, "")
 }
@@ -91,12 +93,12 @@ func (p *Population) Subsidy(i int) (exchange.ConsentForm, exchange.Question) {
 // Housing is the i-th case like that of the story: 住建 asks 民政 for two fields of
 // a marriage record.
 func (p *Population) Housing(i int) (exchange.ConsentForm, exchange.Question) {
-	return p.HousingAbout(i%len(p.Records(Minzheng)), i)
+	return p.HousingAbout(i%len(p.Records(demodata.Minzheng)), i)
 }
 
 // HousingAbout is the i-th case, about the person of one of the marriage records.
 func (p *Population) HousingAbout(record, i int) (exchange.ConsentForm, exchange.Question) {
-	subject, number := p.Records(Minzheng)[record].Subject, exchange.Case(fmt.Sprintf("ZJ-2026-%06d", i))
+	subject, number := p.Records(demodata.Minzheng)[record].Subject, exchange.Case(fmt.Sprintf("ZJ-2026-%06d", i))
 	form := consentFor(subject, number, ReadsPerConsent)
 	return form, requestUnder(form.Covered, "")
 }
@@ -104,7 +106,7 @@ func (p *Population) HousingAbout(record, i int) (exchange.ConsentForm, exchange
 // Sized returns the population with texts of these many bytes in the first marriage records,
 // in the place of a name that Housing asks for.
 func (p *Population) Sized(bytes []int) *Population {
-	records := slices.Clone(p.records[Minzheng])
+	records := slices.Clone(p.records[demodata.Minzheng])
 	for i, n := range bytes {
 		records[i].Fields = slices.Clone(records[i].Fields)
 		for j := range records[i].Fields {
@@ -114,6 +116,6 @@ func (p *Population) Sized(bytes []int) *Population {
 		}
 	}
 	sized := &Population{subjects: p.subjects, records: maps.Clone(p.records)}
-	sized.records[Minzheng] = records
+	sized.records[demodata.Minzheng] = records
 	return sized
 }

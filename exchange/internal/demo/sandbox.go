@@ -11,6 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // trial is something that a department's system has to cope with, and the question that
@@ -28,8 +29,8 @@ type trial struct {
 func trials(people *Population) []trial {
 	asIs := func(*exchange.Question) {}
 	ofTaxOffice := func(q *exchange.Question) { // whose system is down
-		q.Holder = Shuiwu
-		q.Item = IncomeCertificate
+		q.Holder = demodata.Shuiwu
+		q.Item = demodata.IncomeCertificate
 		q.Views = []exchange.View{{Field: "year", Mode: exchange.Value}}
 	}
 	return []trial{
@@ -53,10 +54,10 @@ func trials(people *Population) []trial {
 
 // divorced returns somebody of whose marriage the record still says that it was.
 func (p *Population) divorced() exchange.Subject {
-	i := slices.IndexFunc(p.records[Minzheng], func(r Record) bool {
-		return r.Item == MarriageRecord && r.Value("spouse_name") == ""
+	i := slices.IndexFunc(p.records[demodata.Minzheng], func(r Record) bool {
+		return r.Item == demodata.MarriageRecord && r.Value("spouse_name") == ""
 	})
-	return p.records[Minzheng][i].Subject
+	return p.records[demodata.Minzheng][i].Subject
 }
 
 // Sandbox runs the demo's departments for somebody who connects a system to housing's node:
@@ -75,7 +76,7 @@ func Sandbox(ctx context.Context, o Options) (err error) {
 	if err := r.attach(s.cluster.Network); err != nil {
 		return err
 	}
-	if err := configure(s.cluster.Site(Zhujian), addEndpoints); err != nil {
+	if err := configure(s.cluster.Site(demodata.Zhujian), addEndpoints); err != nil {
 		return err
 	}
 	if err := s.play(ctx, s.nodesUp); err != nil {
@@ -97,7 +98,7 @@ func Sandbox(ctx context.Context, o Options) (err error) {
 	if o.Once {
 		return nil
 	}
-	site := s.cluster.Site(Zhujian)
+	site := s.cluster.Site(demodata.Zhujian)
 	s.say("每个授权可查询 %d 次。按 Ctrl-C 退出。", "Each consent permits %d reads. Press Ctrl-C to stop.", ReadsPerConsent)
 	fmt.Fprintf(s.Out, "\n%s/docs\n%s ask %s --node %s --ca %s --token-file %s\n", site.URL, s.Exe, s.path(trials(people)[0].name+".json"),
 		site.URL, s.path("web-ca.pem"), filepath.Join(filepath.Dir(site.Config), "token"))
@@ -111,7 +112,7 @@ func Sandbox(ctx context.Context, o Options) (err error) {
 
 // try makes what the trial needs, asks once, and says what came of it.
 func (s *story) try(ctx context.Context, t trial) error {
-	c, number := s.cluster.Client(Zhujian), exchange.Case("SB-2026-"+t.name)
+	c, number := s.cluster.Client(demodata.Zhujian), exchange.Case("SB-2026-"+t.name)
 	form := consentFor(t.subject, number, t.reads)
 	q := requestUnder(form.Covered, "")
 	t.change(&q)

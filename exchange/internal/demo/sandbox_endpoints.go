@@ -13,14 +13,16 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/server"
 )
 
 // plainEndpoint has a statutory duty as its basis, so that a caller needs no other call before it.
 func plainEndpoint() exchange.Endpoint {
-	e := exchange.Endpoint{Name: "marriage", Holder: Minzheng, Item: MarriageRecord, Purpose: StoryPurpose,
-		Matter: StoryMatter, Basis: string(exchange.BasisStatutoryDuty),
+	e := exchange.Endpoint{Name: "marriage", Holder: demodata.Minzheng, Item: demodata.MarriageRecord,
+		Purpose: demodata.StoryPurpose,
+		Matter:  StoryMatter, Basis: string(exchange.BasisStatutoryDuty),
 		Statutes: []exchange.Statute{{Act: "公共租赁住房管理办法", Article: "第七条", Duty: "审核申请人的婚姻状况"}}}
 	for _, f := range []exchange.Field{"marital_status", "spouse_name", "registered_on"} {
 		e.Fields = append(e.Fields, exchange.EndpointField{Field: f, Mode: exchange.Value})
@@ -41,7 +43,7 @@ func templateEndpoint() exchange.Endpoint {
 	return e
 }
 
-func addEndpoints(cfg *node.Config) {
+func addEndpoints(cfg *host.Config) {
 	cfg.Systems[0].Endpoints = []exchange.Endpoint{plainEndpoint(), templateEndpoint()}
 }
 
@@ -84,7 +86,7 @@ func (s *story) tryEndpoint(ctx context.Context, sample endpointSample) error {
 	if err := os.WriteFile(s.path(sample.file), append(body, '\n'), 0o600); err != nil {
 		return err
 	}
-	site := s.cluster.Site(Zhujian)
+	site := s.cluster.Site(demodata.Zhujian)
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, site.URL+path, bytes.NewReader(body))
 	if err != nil {
 		return err
@@ -107,7 +109,7 @@ func (s *story) tryEndpoint(ctx context.Context, sample endpointSample) error {
 
 // showEndpoints prints a curl command for each endpoint. A file has the token, so that no process list shows it.
 func (s *story) showEndpoints(people *Population) error {
-	site := s.cluster.Site(Zhujian)
+	site := s.cluster.Site(demodata.Zhujian)
 	token := s.path("token.header")
 	if err := os.WriteFile(token, []byte("Authorization: Bearer "+site.Token+"\n"), 0o600); err != nil {
 		return err

@@ -19,7 +19,10 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/server"
 	"xinqiao/exchange/internal/supply/source/vault"
 	"xinqiao/exchange/testkit/loopback"
@@ -95,12 +98,13 @@ func Setup(dir, engine string, now time.Time) (*Network, error) {
 	if err != nil {
 		return nil, err
 	}
-	n, err := setup(dir, engine, founder{now: now, people: people, depts: Departments(), counters: true})
+	n, err := setup(dir, engine, founder{now: now, people: people, depts: demodata.Departments(), counters: true})
 	if err != nil {
 		return nil, err
 	}
 	for _, s := range n.Sites {
-		if err := s.SignMatters(node.Standing{Origin: n.Origin, Rules: &node.RuleStanding{}}, now); err != nil {
+		if err := s.SignMatters(governance.Standing{Origin: n.Origin, Rules: &governance.RuleStanding{}},
+			now); err != nil {
 			return nil, fmt.Errorf("sign the matters of %s: %w", s.Dept, err)
 		}
 	}
@@ -109,7 +113,7 @@ func Setup(dir, engine string, now time.Time) (*Network, error) {
 
 // SetupFor is Setup with other people, or other records of them. It leaves the matters unsigned, and enrols no clerks.
 func SetupFor(dir, engine string, now time.Time, people *Population) (*Network, error) {
-	return setup(dir, engine, founder{now: now, people: people, depts: Departments()})
+	return setup(dir, engine, founder{now: now, people: people, depts: demodata.Departments()})
 }
 
 func setup(dir, engine string, f founder) (*Network, error) {
@@ -134,7 +138,7 @@ type founder struct {
 	name      string
 	now       time.Time
 	people    *Population
-	depts     []Department
+	depts     []demodata.Department
 	witnesses []exchange.Dept // none means all
 	counters  bool            // enrol clerks
 	ca        *cert.CA
@@ -144,7 +148,7 @@ type founder struct {
 	authority *keyring.Keyring
 	authSign  []byte
 	authEnc   []byte
-	members   []node.Admission
+	members   []governance.Admission
 	certifier gm.Digest // the root of the citizens' CA
 }
 
@@ -229,7 +233,7 @@ func (f *founder) makeSites() (err error) {
 	f.n.ports = append(f.n.ports, claimed)
 	ports := claimed.Addrs
 	f.n.Portal = "https://" + ports[len(ports)-1]
-	f.n.Sites, f.members = make([]Site, len(depts)), make([]node.Admission, len(depts))
+	f.n.Sites, f.members = make([]Site, len(depts)), make([]governance.Admission, len(depts))
 	issued, errs := make([]int, len(depts)), make([]error, len(depts))
 	inParallel(len(depts), func(i int) {
 		f.n.Sites[i], f.members[i], issued[i], errs[i] = f.makeSite(depts[i], ports[3*i:3*i+3])
@@ -243,8 +247,10 @@ func (f *founder) makeSites() (err error) {
 	return nil
 }
 
-func (f *founder) makeSite(d Department, ports []string) (Site, node.Admission, int, error) {
-	fail := func(err error) (Site, node.Admission, int, error) { return Site{}, node.Admission{}, 0, err }
+func (f *founder) makeSite(d demodata.Department, ports []string) (Site, governance.Admission, int, error) {
+	fail := func(err error) (Site, governance.Admission, int, error) {
+		return Site{}, governance.Admission{}, 0, err
+	}
 	dir := f.path(string(d.Dept))
 	keys, err := f.newKeys(dir)
 	if err != nil {
@@ -258,7 +264,7 @@ func (f *founder) makeSite(d Department, ports []string) (Site, node.Admission, 
 	if err != nil {
 		return fail(err)
 	}
-	catalogue, err := json.MarshalIndent(Catalogue(d.Dept), "", "  ")
+	catalogue, err := json.MarshalIndent(demodata.Catalogue(d.Dept), "", "  ")
 	if err != nil {
 		return fail(err)
 	}
@@ -299,32 +305,32 @@ func (f *founder) makeSite(d Department, ports []string) (Site, node.Admission, 
 	if err != nil {
 		return fail(err)
 	}
-	founding := node.Standing{Origin: f.n.Origin, Rules: &node.RuleStanding{}}
+	founding := governance.Standing{Origin: f.n.Origin, Rules: &governance.RuleStanding{}}
 	if err := errors.Join(site.SignRules(founding, f.now), site.SignRoster(nil, founding, f.now)); err != nil {
 		return fail(err)
 	}
-	return site, node.Admission{Dept: d.Dept, Certs: ledger.Certs{Sign: sign, Enc: enc}, Member: ledger.Member{Name: d.Name,
+	return site, governance.Admission{Dept: d.Dept, Certs: ledger.Certs{Sign: sign, Enc: enc}, Member: ledger.Member{Name: d.Name,
 		NameEN: d.NameEN, USCC: d.USCC, Voter: d.Voter, Raft: ports[0], Peer: ports[1],
 		Administrators: administrators}}, issued, nil
 }
 
 // createData does what xinqiao join does for a node's first start.
 func createData(config string) error {
-	cfg, err := node.Load(config)
+	cfg, err := host.Load(config)
 	if err != nil {
 		return err
 	}
-	return node.CreateData(context.Background(), cfg, node.Options{Log: slog.New(slog.DiscardHandler)})
+	return maintain.CreateData(context.Background(), cfg, host.Options{Log: slog.New(slog.DiscardHandler)})
 }
 
-func (f *founder) config(dept exchange.Dept, ports []string, token string) node.Config {
-	return node.Config{Department: dept, Population: exchange.Synthetic, Genesis: "../genesis.json", Data: "data", Keyring: "keys.xq",
-		PassphraseFile: "passphrase", PersonCRL: "../" + citizens + "/crl.pem", SignCert: "sign.pem", EncCert: "enc.pem", Listen: node.Listen{Raft: ports[0], Peer: ports[1], Web: ports[2]},
-		Web: node.Web{Cert: "web.pem", Key: "web.key"}, Rules: "rules", Catalogue: "catalogue.json", Vault: "vault",
-		Operators: []node.Operator{{ID: operator, Role: "case_handler"}, {ID: "op-0502", Role: "reviewer"},
+func (f *founder) config(dept exchange.Dept, ports []string, token string) host.Config {
+	return host.Config{Department: dept, Population: exchange.Synthetic, Genesis: "../genesis.json", Data: "data", Keyring: "keys.xq",
+		PassphraseFile: "passphrase", PersonCRL: "../" + citizens + "/crl.pem", SignCert: "sign.pem", EncCert: "enc.pem", Listen: host.Listen{Raft: ports[0], Peer: ports[1], Web: ports[2]},
+		Web: host.Web{Cert: "web.pem", Key: "web.key"}, Rules: "rules", Catalogue: "catalogue.json", Vault: "vault",
+		Operators: []host.Operator{{ID: operator, Role: "case_handler"}, {ID: "op-0502", Role: "reviewer"},
 			{ID: supervisor, Role: policy.Supervisor},
 			{ID: snooper, Role: "case_handler"}},
-		Systems: []node.System{{Name: system, Token: fmt.Sprintf("%x", f.engine.Sum([]byte(token))), Expires: f.now.Add(year).Format(time.RFC3339),
+		Systems: []host.System{{Name: system, Token: fmt.Sprintf("%x", f.engine.Sum([]byte(token))), Expires: f.now.Add(year).Format(time.RFC3339),
 			Scopes: []server.Scope{server.ScopeExchange, server.ScopeConsent, server.ScopePortal, server.ScopeDuty, server.ScopeEmergency,
 				server.ScopeCatalogue, server.ScopeLedger, server.ScopeNotice, server.ScopeCorrection, server.ScopeDisposal,
 				server.ScopeLicence,
@@ -365,9 +371,9 @@ func (f *founder) found() error {
 	if err != nil {
 		return err
 	}
-	founding := node.Founding{Origin: f.n.Origin, Root: f.root, Sign: f.authSign, Enc: f.authEnc,
+	founding := governance.Founding{Origin: f.n.Origin, Root: f.root, Sign: f.authSign, Enc: f.authEnc,
 		Members: f.members, Witnesses: f.witnesses, Baseline: bundle, Grants: grants, At: f.now}
-	g, err := node.Found(f.engine, f.authority, founding)
+	g, err := governance.Found(f.engine, f.authority, founding)
 	if err != nil {
 		return err
 	}

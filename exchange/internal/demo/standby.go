@@ -11,7 +11,8 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/standby"
 	"xinqiao/exchange/testkit/loopback"
 	"xinqiao/ledger"
 )
@@ -25,11 +26,11 @@ func (n *Network) AddStandby(ctx context.Context, dept exchange.Dept) (Site, err
 	}
 	first := n.Site(dept)
 	second := first
-	at := node.Listen{Raft: ports.Addrs[0], Peer: ports.Addrs[1], Web: ports.Addrs[2], Portal: ports.Addrs[3]}
+	at := host.Listen{Raft: ports.Addrs[0], Peer: ports.Addrs[1], Web: ports.Addrs[2], Portal: ports.Addrs[3]}
 	second.Dept, second.URL = dept+"-2", "https://"+at.Web
 	second.Config = filepath.Join(n.Dir, string(second.Dept), "node.yaml")
 	n.standbys, n.ports = append(n.standbys, second), append(n.ports, ports)
-	if _, err := node.SeedStandby(first.Config, filepath.Dir(second.Config), at, node.Listen{}); err != nil {
+	if _, err := standby.Seed(first.Config, filepath.Dir(second.Config), host.Local{Listen: at}); err != nil {
 		return second, err
 	}
 	return second, n.signStandby(ctx, first, ledger.Addresses{Raft: at.Raft, Peer: at.Peer})
@@ -37,7 +38,7 @@ func (n *Network) AddStandby(ctx context.Context, dept exchange.Dept) (Site, err
 
 // signStandby plays the sharing authority.
 func (n *Network) signStandby(ctx context.Context, first Site, at ledger.Addresses) error {
-	cfg, loadErr := node.Load(first.Config)
+	cfg, loadErr := host.Load(first.Config)
 	passphrase, err := os.ReadFile(filepath.Join(n.Dir, "authority", "passphrase"))
 	if err := errors.Join(loadErr, err); err != nil {
 		return err

@@ -16,6 +16,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger/checkpoint"
 	"xinqiao/ledger/merkle"
@@ -166,7 +167,7 @@ func (s *story) nodesUp(ctx context.Context) error {
 		fmt.Fprint(s.Out, indent("gongan = public security, minzheng = civil affairs, zhujian = housing,\n"+
 			"renshe = social security, shuiwu = tax, weijian = health\n"))
 	}
-	items, err := s.cluster.Client(Zhujian).Catalogue(ctx, "")
+	items, err := s.cluster.Client(demodata.Zhujian).Catalogue(ctx, "")
 	if err != nil {
 		return err
 	}
@@ -186,8 +187,8 @@ func Told() exchange.Notice {
 
 // consentFor is the couple's consent: two fields, one case, at a window.
 func consentFor(subject exchange.Subject, number exchange.Case, reads uint32) exchange.ConsentForm {
-	covered := exchange.Covered{Provider: Minzheng, Subject: subject, Matter: StoryMatter, Case: number, Purposes: []exchange.Purpose{StoryPurpose},
-		Views:    valuesOf(MarriageRecord, "marital_status", "spouse_name"),
+	covered := exchange.Covered{Provider: demodata.Minzheng, Subject: subject, Matter: StoryMatter, Case: number, Purposes: []exchange.Purpose{demodata.StoryPurpose},
+		Views:    valuesOf(demodata.MarriageRecord, "marital_status", "spouse_name"),
 		NotAfter: time.Now().Add(72 * time.Hour), MaxReads: reads}
 	return exchange.ConsentForm{Covered: covered, Channel: "window", Officers: []exchange.Operator{operator, "op-0502"},
 		Notice:   Told(),
@@ -235,7 +236,7 @@ func (s *story) ask(ctx context.Context, dept exchange.Dept, q exchange.Question
 
 func (s *story) allow(ctx context.Context) error {
 	form := consentFor(Wife(), StoryCase, 5)
-	consent, err := s.cluster.Client(Zhujian).Register(ctx, client.NewKey(), form)
+	consent, err := s.cluster.Client(demodata.Zhujian).Register(ctx, client.NewKey(), form)
 	if err != nil {
 		return err
 	}
@@ -243,13 +244,13 @@ func (s *story) allow(ctx context.Context) error {
 		"For case %s, housing registers a consent to read %d fields of a marriage record (ledger #%d)",
 		StoryCase, len(form.Views), consent.Receipt.Index)
 	s.request = requestUnder(form.Covered, consent.ID)
-	if s.allowed, err = s.ask(ctx, Zhujian, s.request, exchange.Allowed); err != nil {
+	if s.allowed, err = s.ask(ctx, demodata.Zhujian, s.request, exchange.Allowed); err != nil {
 		return err
 	}
 	if len(s.allowed.Fields) != len(form.Views) {
 		return fmt.Errorf("marriage record: got %d fields, want %d", len(s.allowed.Fields), len(form.Views))
 	}
-	cosigners, err := s.checkReceipt(ctx, Zhujian, s.allowed.Receipt)
+	cosigners, err := s.checkReceipt(ctx, demodata.Zhujian, s.allowed.Receipt)
 	if err != nil {
 		return err
 	}
@@ -261,7 +262,7 @@ func (s *story) allow(ctx context.Context) error {
 
 func (s *story) deny(ctx context.Context) (err error) {
 	q := requestUnder(consentFor(Husband(), "ZJ-2026-0999", 1).Covered, "")
-	if s.denied, err = s.ask(ctx, Zhujian, q, exchange.DenyNoAuthority+" "+exchange.DenyCase); err != nil {
+	if s.denied, err = s.ask(ctx, demodata.Zhujian, q, exchange.DenyNoAuthority+" "+exchange.DenyCase); err != nil {
 		return err
 	}
 	_, _, remedy := policy.Explain(profile.Profile{}, exchange.DenyNoAuthority, s.Lang)
@@ -286,11 +287,12 @@ func (s *story) text(zh, en string) string { return lang.Text{ZH: zh, EN: en}.In
 // withdraw takes the consent back at another department's window than the one
 // that registered it.
 func (s *story) withdraw(ctx context.Context) error {
-	info, err := s.cluster.Client(Minzheng).Withdraw(ctx, s.request.Authority, operator, "withdrawn_by_subject")
+	info, err := s.cluster.Client(demodata.Minzheng).Withdraw(ctx, s.request.Authority, operator,
+		"withdrawn_by_subject")
 	if err != nil {
 		return err
 	}
-	again, err := s.ask(ctx, Zhujian, s.request, exchange.DenyWithdrawn)
+	again, err := s.ask(ctx, demodata.Zhujian, s.request, exchange.DenyWithdrawn)
 	if err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/ledger/checkpoint"
 )
 
@@ -55,7 +56,7 @@ func (s *story) newTraffic(ctx context.Context) (*traffic, error) {
 	t := &traffic{s: s}
 	for i := range 2 * trafficWorkers {
 		form, _ := people.Subsidy(i)
-		q, err := s.register(ctx, Renshe, form)
+		q, err := s.register(ctx, demodata.Renshe, form)
 		if err != nil {
 			return nil, err
 		}
@@ -85,7 +86,7 @@ func (t *traffic) run(ctx context.Context, stop <-chan struct{}) error {
 					return
 				default:
 				}
-				a, err := t.s.ask(ctx, Renshe, t.questions[i], exchange.Allowed)
+				a, err := t.s.ask(ctx, demodata.Renshe, t.questions[i], exchange.Allowed)
 				if err != nil {
 					errs <- err
 					return
@@ -112,7 +113,7 @@ func (s *story) survive(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if s.before, err = s.readMetrics(ctx, Shuiwu); err != nil {
+	if s.before, err = s.readMetrics(ctx, demodata.Shuiwu); err != nil {
 		return err
 	}
 	stop, done := make(chan struct{}), make(chan error, 1)
@@ -138,7 +139,7 @@ func (s *story) survive(ctx context.Context) error {
 	if err := <-done; err != nil {
 		return err
 	}
-	if s.after, err = s.readMetrics(ctx, Shuiwu); err != nil {
+	if s.after, err = s.readMetrics(ctx, demodata.Shuiwu); err != nil {
 		return err
 	}
 	s.say("在持续查询中强制终止主节点 %s（SIGKILL）。%s 在 %.1f 秒后接任，所有请求最终都成功",
@@ -220,12 +221,12 @@ func (s *story) stayUp(ctx context.Context) error {
 // tryNext prints what a newcomer can do now. The first curl's answer was asked
 // for here, so it is real.
 func (s *story) tryNext(ctx context.Context) error {
-	site := s.cluster.Site(Zhujian)
-	answer, err := s.cluster.Client(Zhujian).Answer(ctx, s.denied.ID)
+	site := s.cluster.Site(demodata.Zhujian)
+	answer, err := s.cluster.Client(demodata.Zhujian).Answer(ctx, s.denied.ID)
 	if err != nil {
 		return err
 	}
-	q, err := s.register(ctx, Zhujian, consentFor(Husband(), "ZJ-2026-0418", 5))
+	q, err := s.register(ctx, demodata.Zhujian, consentFor(Husband(), "ZJ-2026-0418", 5))
 	if err != nil {
 		return err
 	}
@@ -251,7 +252,7 @@ func (s *story) tryNext(ctx context.Context) error {
 		return err
 	}
 	s.suggest("查看指标（主节点终止前 → 终止后）：", "Read the metrics (before → after the leader was killed):",
-		fmt.Sprintf("curl -s --cacert %s %s/metrics | grep ^xinqiao_", ca, s.cluster.Site(Shuiwu).URL))
+		fmt.Sprintf("curl -s --cacert %s %s/metrics | grep ^xinqiao_", ca, s.cluster.Site(demodata.Shuiwu).URL))
 	for _, name := range shownMetrics() {
 		fmt.Fprintf(s.Out, "    %-48s %s → %s\n", name, s.before[name], s.after[name])
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // tour are the scenes that `make demo-tour` adds to the story.
@@ -37,19 +38,20 @@ func (s *story) byLaw(ctx context.Context) error {
 // the person in charge for each access.
 func (s *story) childsRecord(ctx context.Context) error {
 	consent := consentFor(Child(), "GA-2026-0031", 5)
-	consent.Provider, consent.Matter, consent.Purposes = Weijian, BirthMatter, []exchange.Purpose{"birth-registration"}
-	consent.Views = valuesOf(BirthCertificate, "child_name", "born_on")
+	consent.Provider, consent.Matter, consent.Purposes = demodata.Weijian, BirthMatter,
+		[]exchange.Purpose{"birth-registration"}
+	consent.Views = valuesOf(demodata.BirthCertificate, "child_name", "born_on")
 	consent.Guardian = &exchange.Deputy{Subject: Wife(), Evidence: []string{strings.Repeat("b6", 32)}, MinorsView: "agrees"}
-	q, err := s.register(ctx, Gongan, consent)
+	q, err := s.register(ctx, demodata.Gongan, consent)
 	if err != nil {
 		return err
 	}
-	alone, err := s.ask(ctx, Gongan, q, exchange.DenySupervisor)
+	alone, err := s.ask(ctx, demodata.Gongan, q, exchange.DenySupervisor)
 	if err != nil {
 		return err
 	}
 	q.Supervisor = supervisor
-	approved, err := s.ask(ctx, Gongan, q, exchange.Allowed)
+	approved, err := s.ask(ctx, demodata.Gongan, q, exchange.Allowed)
 	if err != nil {
 		return err
 	}
@@ -64,21 +66,22 @@ func (s *story) childsRecord(ctx context.Context) error {
 // is theirs, and the department that collected it cannot answer for them.
 func (s *story) ownWord(ctx context.Context) error {
 	consent := consentFor(Wife(), "MZ-2026-0108", 5)
-	consent.Provider, consent.Matter, consent.Purposes = Zhujian, "000714003000", []exchange.Purpose{"social-subsidy"}
-	consent.Views = valuesOf(PropertyRecord, "status")
-	q, err := s.register(ctx, Minzheng, consent)
+	consent.Provider, consent.Matter, consent.Purposes = demodata.Zhujian, "000714003000",
+		[]exchange.Purpose{"social-subsidy"}
+	consent.Views = valuesOf(demodata.PropertyRecord, "status")
+	q, err := s.register(ctx, demodata.Minzheng, consent)
 	if err != nil {
 		return err
 	}
-	before, err := s.ask(ctx, Minzheng, q, exchange.DenyUnconfirmed)
+	before, err := s.ask(ctx, demodata.Minzheng, q, exchange.DenyUnconfirmed)
 	if err != nil {
 		return err
 	}
-	_, err = s.cluster.Client(Zhujian).Confirm(ctx, q.Authority, exchange.Reply{Given: true, Channel: "sms"})
+	_, err = s.cluster.Client(demodata.Zhujian).Confirm(ctx, q.Authority, exchange.Reply{Given: true, Channel: "sms"})
 	if err != nil {
 		return err
 	}
-	after, err := s.ask(ctx, Minzheng, q, exchange.NoRecord)
+	after, err := s.ask(ctx, demodata.Minzheng, q, exchange.NoRecord)
 	if err != nil {
 		return err
 	}
@@ -117,25 +120,25 @@ to: 2126-01-01T00:00:00+08:00
 // askToShare has one department ask another for a kind of data, in the statutory way.
 func (s *story) askToShare(ctx context.Context) error {
 	s.say("住建申请共享社保记录，人社同意并开通：", "Housing applies for access to insurance records, and social security grants it:")
-	id, err := s.requestShare(ctx, Zhujian, Renshe, "wanted.yaml", "住建函〔2026〕12号",
-		fmt.Sprintf(shareRequest, Renshe, InsuranceRecord, StoryPurpose, "公租房资格核定"))
+	id, err := s.requestShare(ctx, demodata.Zhujian, demodata.Renshe, "wanted.yaml", "住建函〔2026〕12号",
+		fmt.Sprintf(shareRequest, demodata.Renshe, demodata.InsuranceRecord, demodata.StoryPurpose, "公租房资格核定"))
 	if err != nil {
 		return err
 	}
-	if _, err := s.command(ctx, Renshe, "share", "agree", id, "--document", "人社函〔2026〕7号"); err != nil {
+	if _, err := s.command(ctx, demodata.Renshe, "share", "agree", id, "--document", "人社函〔2026〕7号"); err != nil {
 		return err
 	}
-	_, err = s.command(ctx, Renshe, "share", "provide", id)
+	_, err = s.command(ctx, demodata.Renshe, "share", "provide", id)
 	return err
 }
 
 // dueSoon shows the deadline for an item that is shared unconditionally: one working day.
 func (s *story) dueSoon(ctx context.Context) error {
 	s.say("人社申请共享执业证书，卫健可以看到答复期限：", "Social security applies for access to licences, and health sees its deadline:")
-	_, err := s.requestShare(ctx, Renshe, Weijian, "wanted-at-once.yaml", "人社函〔2026〕9号",
-		fmt.Sprintf(shareRequest, Weijian, PractisingLicence, "licence-check", "医护人员社保补贴核定"))
+	_, err := s.requestShare(ctx, demodata.Renshe, demodata.Weijian, "wanted-at-once.yaml", "人社函〔2026〕9号",
+		fmt.Sprintf(shareRequest, demodata.Weijian, demodata.PractisingLicence, "licence-check", "医护人员社保补贴核定"))
 	if err == nil {
-		_, err = s.command(ctx, Weijian, "share", "list")
+		_, err = s.command(ctx, demodata.Weijian, "share", "list")
 	}
 	return err
 }
@@ -164,7 +167,7 @@ func (s *story) requestShare(ctx context.Context, from, to exchange.Dept, file, 
 
 // draftRules copies the rules of civil affairs to dir, and replaces a line in the marriage record's rule.
 func (s *story) draftRules(dir, old, replacement string) error {
-	if err := writeRules(Minzheng, s.path(dir)); err != nil {
+	if err := writeRules(demodata.Minzheng, s.path(dir)); err != nil {
 		return err
 	}
 	name := s.path(dir + "/civil-marriage-record.yaml")
@@ -182,7 +185,7 @@ func (s *story) tooBroad(ctx context.Context) error {
 	if err := s.draftRules("draft-broad", "photo: never", "photo: value"); err != nil {
 		return err
 	}
-	out, err := s.command(ctx, Minzheng, "policy", "check", "draft-broad")
+	out, err := s.command(ctx, demodata.Minzheng, "policy", "check", "draft-broad")
 	if err == nil || !strings.Contains(out, string(exchange.DenyField)) {
 		return errors.Join(errors.New("policy check did not reject the draft for its extra field"), err)
 	}
@@ -197,9 +200,9 @@ func (s *story) draft(ctx context.Context) error {
 	if err := s.draftRules("draft-masked", "spouse_name: value", "spouse_name: mask"); err != nil {
 		return err
 	}
-	_, err := s.command(ctx, Minzheng, "policy", "diff", "minzheng/rules", "draft-masked")
+	_, err := s.command(ctx, demodata.Minzheng, "policy", "diff", "minzheng/rules", "draft-masked")
 	if err == nil {
-		_, err = s.command(ctx, Minzheng, "policy", "replay", "draft-masked")
+		_, err = s.command(ctx, demodata.Minzheng, "policy", "replay", "draft-masked")
 	}
 	return err
 }

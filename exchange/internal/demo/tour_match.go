@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/matches"
 )
@@ -34,8 +35,8 @@ func (s *story) matchRoll(ctx context.Context) error {
 	if err := s.allowRolls(ctx); err != nil {
 		return err
 	}
-	at := s.cluster.Client(Renshe)
-	m, err := at.PrepareMatch(ctx, client.NewKey(), matches.Form{Holder: Minzheng, Item: deathsMatch,
+	at := s.cluster.Client(demodata.Renshe)
+	m, err := at.PrepareMatch(ctx, client.NewKey(), matches.Form{Holder: demodata.Minzheng, Item: deathsMatch,
 		Purpose: "retirement", Matter: pensionMatter, Case: "RS-MATCH-1", Operator: clerks()[0].ID,
 		Supervisor: chief, NotAfter: time.Now().AddDate(0, 0, 30),
 		Statutes: []exchange.Statute{{Act: "社会保险经办条例", Article: "第二十六条", Duty: "核验社会保险待遇享受资格"}},
@@ -81,7 +82,7 @@ func pensionFiles() (roll, deaths string) {
 
 // offerDeaths has civil affairs publish the register as a match, and grant it to social security.
 func (s *story) offerDeaths(ctx context.Context, deaths string) error {
-	wanted := fmt.Sprintf(shareRequest, Minzheng, deathsMatch, "retirement", "养老金领取资格核验")
+	wanted := fmt.Sprintf(shareRequest, demodata.Minzheng, deathsMatch, "retirement", "养老金领取资格核验")
 	err := writeAll(map[string]file{
 		s.path("deaths.csv"):        {[]byte(deaths), 0o600},
 		s.path("assessment.txt"):    {[]byte("个人信息保护影响评估报告（虚构）\n"), 0o644},
@@ -90,36 +91,37 @@ func (s *story) offerDeaths(ctx context.Context, deaths string) error {
 	if err != nil {
 		return err
 	}
-	_, err = s.quietly(ctx, Minzheng, "item", "add", deathsMatch, "--match", "--file", "deaths.csv",
-		"--to", string(Renshe), "--purpose", "retirement", "--matter", pensionMatter, "--role", "case_handler",
+	_, err = s.quietly(ctx, demodata.Minzheng, "item", "add", deathsMatch, "--match", "--file", "deaths.csv",
+		"--to", string(demodata.Renshe), "--purpose", "retirement", "--matter", pensionMatter, "--role", "case_handler",
 		"--statute", "社会保险经办条例 第二十六条", "--title", "死亡人员比对", "--class", "人口基础信息", "--updated", "monthly",
 		"--grade", "general", "--sensitive", "none", "--privacy-assessment", "PIA-DEMO",
 		"--privacy-report", "assessment.txt", "--approval", "民函〔2026〕8号", "--secrets", "none")
 	if err != nil {
 		return err
 	}
-	if err := s.signAndPublish(ctx, Minzheng, "item"); err != nil {
+	if err := s.signAndPublish(ctx, demodata.Minzheng, "item"); err != nil {
 		return err
 	}
-	out, err := s.quietly(ctx, Renshe, "share", "request", "wanted-match.yaml",
+	out, err := s.quietly(ctx, demodata.Renshe, "share", "request", "wanted-match.yaml",
 		"--document", "人社函〔2026〕11号", "-o", "json")
 	var request struct{ ID string }
 	if err := cmp.Or(err, json.Unmarshal(out, &request)); err != nil {
 		return err
 	}
-	if _, err := s.quietly(ctx, Minzheng, "share", "agree", request.ID, "--document", "民函〔2026〕9号"); err != nil {
+	if _, err := s.quietly(ctx, demodata.Minzheng, "share", "agree", request.ID, "--document",
+		"民函〔2026〕9号"); err != nil {
 		return err
 	}
-	_, err = s.quietly(ctx, Minzheng, "share", "provide", request.ID)
+	_, err = s.quietly(ctx, demodata.Minzheng, "share", "provide", request.ID)
 	return err
 }
 
 // allowRolls has social security let its roll out.
 func (s *story) allowRolls(ctx context.Context) error {
-	if err := node.DraftTrialMatch(s.cluster.Site(Renshe).Config, deathsMatch, nil); err != nil {
+	if err := node.DraftTrialMatch(s.cluster.Site(demodata.Renshe).Config, deathsMatch, nil); err != nil {
 		return err
 	}
-	return s.signAndPublish(ctx, Renshe, "policy")
+	return s.signAndPublish(ctx, demodata.Renshe, "policy")
 }
 
 // signAndPublish runs "policy sign" as two administrators, and then "PUBLISHED publish".
@@ -145,7 +147,7 @@ func (s *story) quietly(ctx context.Context, dept exchange.Dept, args ...string)
 	if err != nil {
 		return nil, fmt.Errorf("xinqiao %s %s: %w\n%s", args[0], args[1], err, &messages)
 	}
-	for _, party := range []exchange.Dept{Minzheng, Renshe} {
+	for _, party := range []exchange.Dept{demodata.Minzheng, demodata.Renshe} {
 		if _, err := s.cluster.Client(party).Catalogue(ctx, deathsMatch); err != nil { // a read catches up first
 			return nil, err
 		}
@@ -154,7 +156,7 @@ func (s *story) quietly(ctx context.Context, dept exchange.Dept, args ...string)
 }
 
 func (s *story) signMatch(ctx context.Context, m matches.Match, by exchange.Operator) error {
-	keys, err := openKeys(s.path(string(Renshe) + "/" + string(by)))
+	keys, err := openKeys(s.path(string(demodata.Renshe) + "/" + string(by)))
 	if err != nil {
 		return err
 	}
@@ -162,7 +164,7 @@ func (s *story) signMatch(ctx context.Context, m matches.Match, by exchange.Oper
 	at := time.Now().Truncate(time.Second)
 	signature, err := keys.Sign(exchange.DomainStatement, m.Statement(by, at))
 	if err == nil {
-		_, err = s.cluster.Client(Renshe).SignMatch(ctx, m.ID,
+		_, err = s.cluster.Client(demodata.Renshe).SignMatch(ctx, m.ID,
 			exchange.Signature{By: by, At: at, Value: signature.ASN1()})
 	}
 	return err

@@ -5,13 +5,14 @@ import (
 	"errors"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // ownKey: a person signs the consent with a key of their own. The holder verifies it, so the
 // department that asks cannot use it for anything else, and she ends it with the same key.
 func (s *story) ownKey(ctx context.Context) error {
 	const number exchange.Case = "ZJ-2026-0420"
-	at := s.cluster.Client(Zhujian)
+	at := s.cluster.Client(demodata.Zhujian)
 	consent := consentFor(Wife(), number, 5)
 	consent.Channel, consent.Evidence, consent.Officers = "subject_key", nil, nil
 	sign, err := at.ToSign(ctx, consent)
@@ -28,11 +29,11 @@ func (s *story) ownKey(ctx context.Context) error {
 	if _, err := at.Register(ctx, "tour-own-wider", wider); !exchange.Is(err, exchange.Invalid) {
 		return errors.Join(errors.New("a consent wider than the signed one was not rejected as invalid"), err)
 	}
-	q, err := s.register(ctx, Zhujian, consent)
+	q, err := s.register(ctx, demodata.Zhujian, consent)
 	if err != nil {
 		return err
 	}
-	a, err := s.ask(ctx, Zhujian, q, exchange.Allowed)
+	a, err := s.ask(ctx, demodata.Zhujian, q, exchange.Allowed)
 	if err != nil {
 		return err
 	}
@@ -40,10 +41,10 @@ func (s *story) ownKey(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if _, err := s.cluster.Client(Minzheng).TakeBack(ctx, q.Authority, back); err != nil {
+	if _, err := s.cluster.Client(demodata.Minzheng).TakeBack(ctx, q.Authority, back); err != nil {
 		return err
 	}
-	after, err := s.ask(ctx, Zhujian, q, exchange.DenyWithdrawn)
+	after, err := s.ask(ctx, demodata.Zhujian, q, exchange.DenyWithdrawn)
 	if err != nil {
 		return err
 	}

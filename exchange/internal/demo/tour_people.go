@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/lang"
 	"xinqiao/policy/profile"
 )
@@ -14,15 +15,15 @@ import (
 // atWindow: who has no phone consents on paper, before two officers, and leaves with a
 // receipt that says what was agreed to and how to take it back.
 func (s *story) atWindow(ctx context.Context) error {
-	q, err := s.register(ctx, Zhujian, consentFor(Elder(), "ZJ-2026-0420", 2))
+	q, err := s.register(ctx, demodata.Zhujian, consentFor(Elder(), "ZJ-2026-0420", 2))
 	if err != nil {
 		return err
 	}
-	a, err := s.ask(ctx, Zhujian, q, exchange.Allowed)
+	a, err := s.ask(ctx, demodata.Zhujian, q, exchange.Allowed)
 	if err != nil {
 		return err
 	}
-	receipt, err := s.cluster.Client(Zhujian).In(string(lang.Of(s.Lang))).PrintedReceipt(ctx, q.Authority)
+	receipt, err := s.cluster.Client(demodata.Zhujian).In(string(lang.Of(s.Lang))).PrintedReceipt(ctx, q.Authority)
 	if err != nil {
 		return err
 	}
@@ -39,16 +40,16 @@ func (s *story) atWindow(ctx context.Context) error {
 // urgent: where a life is at stake nobody is asked first. Both departments see it at once,
 // and a third one has to review it.
 func (s *story) urgent(ctx context.Context) error {
-	views := valuesOf(HouseholdRecord, "name", "birth_date")
-	covered := exchange.Covered{Provider: Gongan, Subject: Husband(), Matter: "000723009000", Case: "JJ-2026-0120", Purposes: []exchange.Purpose{"emergency-care"},
+	views := valuesOf(demodata.HouseholdRecord, "name", "birth_date")
+	covered := exchange.Covered{Provider: demodata.Gongan, Subject: Husband(), Matter: "000723009000", Case: "JJ-2026-0120", Purposes: []exchange.Purpose{"emergency-care"},
 		Views: views, NotAfter: time.Now().Add(time.Minute), MaxReads: 2} // it can be found justified only afterwards
-	health := s.cluster.Client(Weijian)
+	health := s.cluster.Client(demodata.Weijian)
 	info, err := health.Declare(ctx, "tour-urgent", exchange.EmergencyForm{Covered: covered, Incident: "120-2026-0077", Reason: "unconscious",
 		Officer: operator, Second: supervisor})
 	if err != nil {
 		return err
 	}
-	a, err := s.ask(ctx, Weijian, requestUnder(covered, info.ID), exchange.Allowed)
+	a, err := s.ask(ctx, demodata.Weijian, requestUnder(covered, info.ID), exchange.Allowed)
 	if err != nil {
 		return err
 	}
@@ -63,6 +64,6 @@ func (s *story) urgent(ctx context.Context) error {
 // listEmergencies shows the story's emergency as a third department sees it.
 func (s *story) listEmergencies(ctx context.Context) error {
 	s.say("民政查看待复核的应急访问：", "Civil affairs lists the emergencies that await review:")
-	_, err := s.command(ctx, Minzheng, "emergency", "list")
+	_, err := s.command(ctx, demodata.Minzheng, "emergency", "list")
 	return err
 }

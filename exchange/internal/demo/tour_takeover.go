@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // takeover kills a holder's active host. The holder has no vote, so it is not the leader that a later scene kills.
@@ -15,7 +16,7 @@ func (s *story) takeover(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	second, err := s.cluster.AddStandby(ctx, Shuiwu)
+	second, err := s.cluster.AddStandby(ctx, demodata.Shuiwu)
 	if err != nil {
 		return err
 	}
@@ -23,25 +24,25 @@ func (s *story) takeover(ctx context.Context) error {
 		return err
 	}
 	form, _ := people.Subsidy(2 * trafficWorkers)
-	q, err := s.register(ctx, Renshe, form)
+	q, err := s.register(ctx, demodata.Renshe, form)
 	if err != nil {
 		return err
 	}
 	killed := time.Now()
-	if err := s.cluster.Kill(ctx, Shuiwu); err != nil {
+	if err := s.cluster.Kill(ctx, demodata.Shuiwu); err != nil {
 		return err
 	}
 	s.say("税务增设备用主机。人社为办件 %s 登记同意书后，税务的主用主机被强制终止（SIGKILL）",
 		"Tax adds a standby. Social security registers a consent for case %s,\n"+
 			"and then tax's active host is killed (SIGKILL)", q.Case)
-	a, err := s.ask(ctx, Renshe, q, exchange.Allowed)
+	a, err := s.ask(ctx, demodata.Renshe, q, exchange.Allowed)
 	if err != nil {
 		return err
 	}
 	s.say("备用主机接管，%.1f 秒后凭该同意书答复：准予（台账 #%d）",
 		"The standby takes over and responds under that consent after %.1f s: ALLOW (ledger #%d)",
 		time.Since(killed).Seconds(), a.Receipt.Index)
-	pair, err := s.startStandby(ctx, Shuiwu)
+	pair, err := s.startStandby(ctx, demodata.Shuiwu)
 	if err != nil {
 		return err
 	}
@@ -50,7 +51,7 @@ func (s *story) takeover(ctx context.Context) error {
 	}
 	s.say("主机 %d 重启后成为备用主机，主机 %d 随后按计划切换回它",
 		"Host %d returns as the standby, and host %d hands back to it in a planned switch", pair.This.Host, pair.Active)
-	return s.cluster.WaitReady(ctx, Shuiwu)
+	return s.cluster.WaitReady(ctx, demodata.Shuiwu)
 }
 
 // startStandby starts a host and waits until it would take over.

@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/internal/scenario/nodetest"
@@ -52,10 +53,10 @@ func TestAccessList(t *testing.T) {
 	c := &centre{Cluster: nodetest.NewWorkday(t), people: got(demo.People())(t),
 		made: map[exchange.Subject][]exchange.Receipt{}}
 	c.giveOfficersKeys(t)
-	c.keepKeyring(t, demo.Gongan, demo.Shuiwu)
+	c.keepKeyring(t, demodata.Gongan, demodata.Shuiwu)
 	c.Start(t, c.All()...)
 	c.Ready(t)
-	c.logins, c.network, c.accesses = node.CitizenServices(c.Nodes[demo.Renshe])
+	c.logins, c.network, c.accesses = node.CitizenServices(c.Nodes[demodata.Renshe])
 	t.Run("a statement has laws and names", c.namesAndLaws)
 	t.Run("either party's final verdict of misuse shows", c.judgedMisuse)
 	t.Run("nobody can misname alone", c.falseNames)
@@ -148,12 +149,12 @@ func (c *centre) randomWorkload(t *testing.T) {
 	for i := range 30 {
 		form, q := c.people.HousingAbout(random.IntN(3), i)
 		if random.IntN(2) == 0 {
-			c.ask(t, demo.Zhujian, &form, q)
+			c.ask(t, demodata.Zhujian, &form, q)
 			continue
 		}
-		holders := slices.DeleteFunc(c.All(), func(d exchange.Dept) bool { return len(demo.Catalogue(d)) == 0 })
+		holders := slices.DeleteFunc(c.All(), func(d exchange.Dept) bool { return len(demodata.Catalogue(d)) == 0 })
 		q.Holder = holders[random.IntN(len(holders))]
-		items := slices.DeleteFunc(demo.Catalogue(q.Holder), func(i exchange.CatalogueItem) bool {
+		items := slices.DeleteFunc(demodata.Catalogue(q.Holder), func(i exchange.CatalogueItem) bool {
 			return i.Params != nil
 		})
 		q.Item, q.Views = items[0].Item, []exchange.View{{Field: items[0].Fields[0].Name, Mode: exchange.Value}}
@@ -194,7 +195,7 @@ func (c *centre) emptyList(t *testing.T) {
 func (c *centre) omissions(t *testing.T) {
 	form, q := c.people.HousingAbout(3, 100)
 	for range 3 {
-		c.ask(t, demo.Zhujian, &form, q)
+		c.ask(t, demodata.Zhujian, &form, q)
 	}
 	omit := func(i int) func(*verify.ListStatement) {
 		return func(s *verify.ListStatement) { s.Accesses = slices.Delete(s.Accesses, i, i+1) }
@@ -207,11 +208,11 @@ func (c *centre) omissions(t *testing.T) {
 	}
 	type liars = map[exchange.Dept]func(*verify.ListStatement)
 	for name, lies := range map[string]liars{
-		"the holder, the oldest":      {demo.Minzheng: omit(0)},
-		"the holder, the newest":      {demo.Minzheng: omit(2)},
-		"the requester, the newest":   {demo.Zhujian: omit(2)},
-		"both, the newest":            {demo.Minzheng: omit(2), demo.Zhujian: omit(2)},
-		"the holder, with false tags": {demo.Minzheng: otherTags},
+		"the holder, the oldest":      {demodata.Minzheng: omit(0)},
+		"the holder, the newest":      {demodata.Minzheng: omit(2)},
+		"the requester, the newest":   {demodata.Zhujian: omit(2)},
+		"both, the newest":            {demodata.Minzheng: omit(2), demodata.Zhujian: omit(2)},
+		"the holder, with false tags": {demodata.Minzheng: otherTags},
 	} {
 		for dept, lie := range lies {
 			node.AlterStatements(c.Nodes[dept], lie)
@@ -229,12 +230,12 @@ func (c *centre) omissions(t *testing.T) {
 		}
 	}
 	// A bystander cannot put another person's access on the list.
-	node.AlterStatements(c.Nodes[demo.Shuiwu], func(s *verify.ListStatement) {
+	node.AlterStatements(c.Nodes[demodata.Shuiwu], func(s *verify.ListStatement) {
 		s.Accesses = append(s.Accesses, verify.StatedAccess{Index: c.made[q.Subject][0].Index})
 	})
-	defer node.AlterStatements(c.Nodes[demo.Shuiwu], func(*verify.ListStatement) {})
+	defer node.AlterStatements(c.Nodes[demodata.Shuiwu], func(*verify.ListStatement) {})
 	if list, _ := c.list(t, c.subject(9)); len(list.Accesses) > 0 ||
-		!slices.Equal(list.Silent, []exchange.Dept{demo.Shuiwu}) {
+		!slices.Equal(list.Silent, []exchange.Dept{demodata.Shuiwu}) {
 		t.Errorf("with a false access: %+v", list)
 	}
 }
@@ -243,14 +244,15 @@ func (c *centre) dishonestCentre(t *testing.T) {
 	who := c.logIn(t, c.subject(3))
 	for want, alter := range map[verify.Reason]func(*verify.ListSelection){
 		verify.ReasonIncomplete: func(l *verify.ListSelection) { // as if it were no member
-			l.Members = slices.DeleteFunc(l.Members, func(d exchange.Dept) bool { return d == demo.Minzheng })
-			delete(l.Signed, demo.Minzheng)
+			l.Members = slices.DeleteFunc(l.Members, func(d exchange.Dept) bool { return d == demodata.Minzheng })
+			delete(l.Signed, demodata.Minzheng)
 		},
 		verify.ReasonList: func(l *verify.ListSelection) {
-			l.Signed[demo.Minzheng] = bytes.Replace(l.Signed[demo.Minzheng], []byte("housing"), []byte("hosting"), 1)
+			l.Signed[demodata.Minzheng] = bytes.Replace(l.Signed[demodata.Minzheng], []byte("housing"),
+				[]byte("hosting"), 1)
 		},
 	} {
-		report, _ := c.download(t, node.AlteredDownloads(c.Nodes[demo.Renshe], alter), who)
+		report, _ := c.download(t, node.AlteredDownloads(c.Nodes[demodata.Renshe], alter), who)
 		if report.Reason != want || !strings.Contains(report.File+report.Detail, "minzheng") {
 			t.Errorf("want %s, got %s", want, report.Text("en"))
 		}
@@ -259,7 +261,7 @@ func (c *centre) dishonestCentre(t *testing.T) {
 
 func (c *centre) erased(t *testing.T) {
 	s := c.subject(3)
-	got(c.Erase(t, demo.Minzheng, c.made[s][1].Index, ledger.EraseCourt))(t)
+	got(c.Erase(t, demodata.Minzheng, c.made[s][1].Index, ledger.EraseCourt))(t)
 	list, report := c.list(t, s)
 	c.wantAll(t, s, list)
 	for i, a := range list.Accesses {
@@ -275,35 +277,35 @@ func (c *centre) erased(t *testing.T) {
 
 func (c *centre) deferred(t *testing.T) {
 	form, q := c.people.HousingAbout(4, 200)
-	c.ask(t, demo.Zhujian, &form, q)
+	c.ask(t, demodata.Zhujian, &form, q)
 	secret := q
 	secret.Deferral = &exchange.RequestDeferral{Reason: exchange.ObstructsDuty,
 		Until: nodetest.Now().AddDate(2, 0, 0).Truncate(time.Second)}
 	for _, pointer := range []string{"/supervisor", "/deferral/until"} {
-		_, err := c.Clients[demo.Zhujian].Ask(t.Context(), client.NewKey(), secret)
+		_, err := c.Clients[demodata.Zhujian].Ask(t.Context(), client.NewKey(), secret)
 		if !exchange.Is(err, exchange.Invalid) || exchange.AsError(err).Pointer != pointer {
 			t.Errorf("want an error at %s, got %v", pointer, err)
 		}
 		secret.Supervisor = "op-0601"
 	}
 	secret.Deferral.Until = nodetest.Now().Add(3 * time.Minute).Truncate(time.Second)
-	hidden := c.ask(t, demo.Zhujian, &form, secret)
-	c.ask(t, demo.Zhujian, &form, q)
+	hidden := c.ask(t, demodata.Zhujian, &form, secret)
+	c.ask(t, demodata.Zhujian, &form, q)
 
 	list, report := c.list(t, q.Subject)
 	if len(list.Accesses) != 2 || !list.Complete() || len(report.Entries) != 2 {
 		t.Errorf("during the deferral: %+v, with %d entries", list, len(report.Entries))
 	}
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
 		rows, _, err := c.Clients[dept].Search(t.Context(), exchange.LedgerQuery{Subject: q.Subject.ID, Kind: "access"})
 		if err != nil || len(rows) != 3 || !rows[1].DeferredUntil.Equal(secret.Deferral.Until) ||
 			!rows[0].DeferredUntil.IsZero() {
 			t.Errorf("the search at %s does not mark it: %+v, %v", dept, rows, err)
 		}
 	}
-	c.verifyTwice(t, got(c.Clients[demo.Zhujian].Evidence(t.Context(), hidden.Receipt.Index))(t))
+	c.verifyTwice(t, got(c.Clients[demodata.Zhujian].Evidence(t.Context(), hidden.Receipt.Index))(t))
 	owed := func() bool {
-		due, _, err := c.Clients[demo.Zhujian].DueNotices(t.Context(), exchange.Page{Limit: 200})
+		due, _, err := c.Clients[demodata.Zhujian].DueNotices(t.Context(), exchange.Page{Limit: 200})
 		return slices.ContainsFunc(got(due, err)(t), func(n exchange.OwedNotice) bool { return n.ID == hidden.ID })
 	}
 	if owed() {
@@ -324,10 +326,10 @@ func (c *centre) verifyTwice(t *testing.T, file []byte) {
 }
 
 func (c *centre) silent(t *testing.T) {
-	c.Stop(t, demo.Weijian)
+	c.Stop(t, demodata.Weijian)
 	list, report := c.list(t, c.subject(0))
 	c.wantAll(t, c.subject(0), list)
-	if !slices.Equal(list.Silent, []exchange.Dept{demo.Weijian}) || len(list.Omitting) > 0 ||
+	if !slices.Equal(list.Silent, []exchange.Dept{demodata.Weijian}) || len(list.Omitting) > 0 ||
 		!strings.Contains(report.Text("en"), "NO STATEMENT FROM: Health") {
 		t.Errorf("%+v\n%s", list, report.Text("en"))
 	}
@@ -339,17 +341,17 @@ func BenchmarkStoppedMember(b *testing.B) {
 	c, ctx := nodetest.NewTLS13(b), b.Context()
 	c.Start(b, c.All()...)
 	c.Ready(b)
-	c.Stop(b, demo.Weijian)
+	c.Stop(b, demodata.Weijian)
 	c.Ready(b)
-	defer got(net.Listen("tcp", c.Config(b, demo.Weijian).Listen.Peer))(b).Close()
-	logins, _, accesses := node.CitizenServices(c.Nodes[demo.Renshe])
+	defer got(net.Listen("tcp", c.Config(b, demodata.Weijian).Listen.Peer))(b).Close()
+	logins, _, accesses := node.CitizenServices(c.Nodes[demodata.Renshe])
 	who := got(logins.Login(ctx, citizen.Credentials{Challenge: got(logins.Challenge(ctx))(b).Token,
 		Method: citizen.InDemo, Subject: demo.Wife()}))(b)
 	got(accesses.List(ctx, who))(b)
 	var slowest time.Duration
 	for b.Loop() {
 		start := time.Now()
-		if list := got(accesses.List(ctx, who))(b); !slices.Equal(list.Silent, []exchange.Dept{demo.Weijian}) {
+		if list := got(accesses.List(ctx, who))(b); !slices.Equal(list.Silent, []exchange.Dept{demodata.Weijian}) {
 			b.Fatalf("silent members: %v", list.Silent)
 		}
 		slowest = max(slowest, time.Since(start))

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/internal/oversight/review"
 	"xinqiao/exchange/lang"
@@ -38,7 +39,7 @@ func (c *centre) readByLaw(t *testing.T, i int) (index uint64) {
 	form, q := c.people.HousingAbout(i, 300+i)
 	q.Views = []exchange.View{{Field: "marital_status", Mode: exchange.Value}}
 	form.Views = []exchange.ItemView{{Item: q.Item, View: q.Views[0]}}
-	housing := c.Clients[demo.Zhujian]
+	housing := c.Clients[demodata.Zhujian]
 	q.Authority = got(housing.RegisterDuty(t.Context(), client.NewKey(), exchange.DutyForm{Covered: form.Covered,
 		Statutes: []exchange.Statute{{Act: "公共租赁住房管理办法", Article: "第七条", Duty: "审核申请人的婚姻状况"}}}))(t).ID
 	return got(housing.Ask(t.Context(), client.NewKey(), q))(t).Receipt.Index
@@ -53,7 +54,7 @@ func (c *centre) wantStatement(t *testing.T, s exchange.Subject, l lang.Language
 	page, _, _ := strings.Cut(file, "</html>")
 	for _, read := range []string{page, report.Text(string(l))} {
 		hidden := []string{"zhujian", "minzheng", "renshe", "civil/", "marital_status", "(value)", "statutory_duty",
-			string(demo.StoryPurpose), string(demo.StoryMatter), "op-0", "帮朋友", s.ID}
+			string(demodata.StoryPurpose), string(demo.StoryMatter), "op-0", "帮朋友", s.ID}
 		for i, text := range slices.Concat(texts, hidden) {
 			if want := i < len(texts); strings.Contains(read, text) != want {
 				t.Errorf("contains %q: want %v in\n%s", text, want, read)
@@ -70,7 +71,7 @@ func (c *centre) namesAndLaws(t *testing.T) {
 
 func (c *centre) judgedMisuse(t *testing.T) {
 	s := c.subject(6)
-	for _, dept := range []exchange.Dept{demo.Zhujian, demo.Minzheng} {
+	for _, dept := range []exchange.Dept{demodata.Zhujian, demodata.Minzheng} {
 		w, cases := c.signers(t, dept, "audit", "security"), node.ReviewCases(c.Nodes[dept])
 		for verdict, want := range map[exchange.Verdict]exchange.Dept{exchange.VerdictMisuse: dept,
 			exchange.VerdictProceduralLapse: ""} {
@@ -101,15 +102,15 @@ func (c *centre) falseNames(t *testing.T) {
 		"renames the requester": func(l *verify.ListSelection) { l.Names[requester] = other },
 		"drops all names":       func(l *verify.ListSelection) { l.Names = nil },
 	} {
-		r, _ := c.download(t, node.AlteredDownloads(c.Nodes[demo.Renshe], alter), who)
+		r, _ := c.download(t, node.AlteredDownloads(c.Nodes[demodata.Renshe], alter), who)
 		if r.Reason != verify.ReasonList {
 			t.Errorf("the centre %s: %s", name, r.Text("en"))
 		}
 	}
-	node.AlterStatements(c.Nodes[demo.Zhujian], func(s *verify.ListStatement) { s.Names[requester] = other })
-	defer node.AlterStatements(c.Nodes[demo.Zhujian], func(*verify.ListStatement) {})
+	node.AlterStatements(c.Nodes[demodata.Zhujian], func(s *verify.ListStatement) { s.Names[requester] = other })
+	defer node.AlterStatements(c.Nodes[demodata.Zhujian], func(*verify.ListStatement) {})
 	if list, r := c.list(t, c.subject(5)); len(list.Accesses) != 1 || r.List.Names[requester] == other ||
-		!slices.Equal(list.Silent, []exchange.Dept{demo.Zhujian}) {
+		!slices.Equal(list.Silent, []exchange.Dept{demodata.Zhujian}) {
 		t.Errorf("the requester renames itself: %s", r.Text("en"))
 	}
 }

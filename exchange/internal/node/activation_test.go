@@ -11,8 +11,11 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/editing/publish"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/policy/rule"
 )
@@ -20,9 +23,9 @@ import (
 // activations changes what a department offers and its rules while others ask for it without
 // a pause: every question is answered, and what is wrong changes nothing.
 func activations(t *testing.T, n *network) {
-	here, cfg := n.Nodes[demo.Minzheng], n.Config(t, demo.Minzheng)
-	items := slices.Clone(demo.Catalogue(demo.Minzheng))
-	publish := func() (node.CatalogueChange, error) {
+	here, cfg := n.Nodes[demodata.Minzheng], n.Config(t, demodata.Minzheng)
+	items := slices.Clone(demodata.Catalogue(demodata.Minzheng))
+	republish := func() (admin.CatalogueChange, error) {
 		t.Helper()
 		b, err := json.Marshal(items)
 		if err != nil {
@@ -31,7 +34,7 @@ func activations(t *testing.T, n *network) {
 		if err := os.WriteFile(cfg.Catalogue, b, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		return here.PublishCatalogue(soon(t))
+		return here.Publisher().PublishCatalogue(soon(t))
 	}
 	extra := items[0]
 	extra.Item = "civil/mediation-file"
@@ -39,7 +42,7 @@ func activations(t *testing.T, n *network) {
 		t.Helper()
 		q := question(demo.Wife(), "ZJ-ITEM-1", n.consent(t, form(demo.Wife(), "ZJ-ITEM-1", 3)).ID)
 		q.Item = extra.Item
-		if _, err := n.Clients[demo.Zhujian].Ask(soon(t), client.NewKey(), q); exchange.Is(err, exchange.NotFound) == want {
+		if _, err := n.Clients[demodata.Zhujian].Ask(soon(t), client.NewKey(), q); exchange.Is(err, exchange.NotFound) == want {
 			t.Errorf("offered is wanted to be %t: %v", want, err)
 		}
 	}
@@ -49,23 +52,23 @@ func activations(t *testing.T, n *network) {
 	wait := n.load(t, &stop)
 	items = append(items, extra)
 	items[0].Title += "（新）"
-	if _, err := publish(); !errors.Is(err, node.ErrNotRaised) {
+	if _, err := republish(); !errors.Is(err, publish.ErrNotRaised) {
 		t.Errorf("another content under the same version: %v", err)
 	}
 	items[0].Version++
-	if c, err := publish(); err != nil || !slices.Equal(c.Added, []exchange.Item{extra.Item}) || !slices.Equal(c.Changed, []exchange.Item{items[0].Item}) || len(c.Removed) > 0 {
+	if c, err := republish(); err != nil || !slices.Equal(c.Added, []exchange.Item{extra.Item}) || !slices.Equal(c.Changed, []exchange.Item{items[0].Item}) || len(c.Removed) > 0 {
 		t.Errorf("%+v, %v", c, err)
 	}
 	offered(true)
 	approval := items[1].Approval
 	items[1].Approval = "" // nobody has agreed to it any more
 	var wrong *rule.Error
-	if _, err := publish(); !errors.As(err, &wrong) {
+	if _, err := republish(); !errors.As(err, &wrong) {
 		t.Errorf("an item without its approval: %v", err)
 	}
 	offered(true)
 	items[1].Approval = approval // a later scenario restarts the node
-	if _, err := publish(); err != nil {
+	if _, err := republish(); err != nil {
 		t.Error(err)
 	}
 
@@ -73,7 +76,7 @@ func activations(t *testing.T, n *network) {
 	if err != nil || len(rules) < 2 {
 		t.Fatal(rules, err)
 	}
-	standing, err := node.FoundingStanding(cfg.Genesis)
+	standing, err := governance.FoundingStanding(cfg.Genesis)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -86,14 +89,14 @@ func activations(t *testing.T, n *network) {
 			t.Fatal(err)
 		}
 	}
-	if err := n.Site(demo.Minzheng).SignRules(standing, nodetest.Now()); err != nil {
+	if err := n.Site(demodata.Minzheng).SignRules(standing, nodetest.Now()); err != nil {
 		t.Fatal(err)
 	}
-	list, err := here.Publish(soon(t))
+	list, err := here.Publisher().Publish(soon(t))
 	if err != nil || len(list) != 2 || !list[0].Changed || !list[1].Changed {
 		t.Errorf("rules and restrictions: %+v, %v", list, err)
 	}
-	n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-ITEM-2", n.consent(t, form(demo.Wife(), "ZJ-ITEM-2", 3)).ID))
+	n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-ITEM-2", n.consent(t, form(demo.Wife(), "ZJ-ITEM-2", 3)).ID))
 	stop.Store(true)
 	if answers := wait(); len(answers) == 0 {
 		t.Error("nobody asked meanwhile")

@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -70,7 +71,7 @@ func TestKeysInAnAgent(t *testing.T) {
 	t.Parallel()
 	n := foundGMTLS(t)
 	stops := map[exchange.Dept]func(){}
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
 		n.addKeys(t, dept)
 		stops[dept] = n.hold(t, dept)
 	}
@@ -78,11 +79,11 @@ func TestKeysInAnAgent(t *testing.T) {
 	n.Ready(t)
 	c := n.consent(t, form(demo.Wife(), "ZJ-AGENT", 9))
 	q := question(demo.Wife(), "ZJ-AGENT", c.ID)
-	if a := n.ask(t, demo.Zhujian, q); a.Outcome != exchange.Allowed {
+	if a := n.ask(t, demodata.Zhujian, q); a.Outcome != exchange.Allowed {
 		t.Fatalf("outcome %s, want allowed", a.Outcome)
 	}
-	for _, away := range []exchange.Dept{demo.Zhujian, demo.Minzheng} {
-		before := len(n.accesses(t, demo.Minzheng, "ZJ-AGENT"))
+	for _, away := range []exchange.Dept{demodata.Zhujian, demodata.Minzheng} {
+		before := len(n.accesses(t, demodata.Minzheng, "ZJ-AGENT"))
 		// A handshake needs the key too, and whether a request finds an idle connection is chance. So the holder's
 		// agent stops once the request has arrived.
 		stop := stops[away]
@@ -92,15 +93,15 @@ func TestKeysInAnAgent(t *testing.T) {
 			}
 		}
 		n.OnCrashPoint.Store(&onArrival)
-		if away == demo.Zhujian {
+		if away == demodata.Zhujian {
 			stop()
 		}
 		key := client.NewKey()
-		_, err := n.Clients[demo.Zhujian].Once().Ask(soon(t), key, q)
+		_, err := n.Clients[demodata.Zhujian].Once().Ask(soon(t), key, q)
 		if e := exchange.AsError(err); err == nil || e.Kind != exchange.Unavailable || e.Code != exchange.CodeKeys {
 			t.Errorf("%s without its agent: %v, want %s", away, err, exchange.CodeKeys)
 		}
-		if got := len(n.accesses(t, demo.Minzheng, "ZJ-AGENT")); got != before {
+		if got := len(n.accesses(t, demodata.Minzheng, "ZJ-AGENT")); got != before {
 			t.Errorf("%s without its agent: %d accesses were recorded", away, got-before)
 		}
 		status, err := admin.Status().Call(t.Context(), n.Admin(t, away), admin.None{})
@@ -110,25 +111,25 @@ func TestKeysInAnAgent(t *testing.T) {
 		stops[away] = n.hold(t, away)
 		var a exchange.Answer
 		wait.Until(t, "an answer with the agent back", func() bool {
-			a, err = n.Clients[demo.Zhujian].Ask(soon(t), key, q)
+			a, err = n.Clients[demodata.Zhujian].Ask(soon(t), key, q)
 			return err == nil
 		})
 		if a.Outcome != exchange.Allowed {
 			t.Errorf("%s with its agent back: outcome %s, want allowed", away, a.Outcome)
 		}
-		if got := len(n.accesses(t, demo.Minzheng, "ZJ-AGENT")); got != before+1 {
+		if got := len(n.accesses(t, demodata.Minzheng, "ZJ-AGENT")); got != before+1 {
 			t.Errorf("%s with its agent back: %d accesses, want 1", away, got-before)
 		}
 	}
 	// A rotation beside a running agent arrives with the node's next look.
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
 		n.rotate(t, dept)
 		if got := n.renew(t, dept, false); !got.Changed {
 			t.Errorf("%s does not take its new keys from its agent: %+v", dept, got)
 		}
 	}
 	wait.Until(t, "an answer under the new keys", func() bool {
-		a, err := n.Clients[demo.Zhujian].Ask(soon(t), client.NewKey(), q)
+		a, err := n.Clients[demodata.Zhujian].Ask(soon(t), client.NewKey(), q)
 		return err == nil && a.Outcome == exchange.Allowed
 	})
 }

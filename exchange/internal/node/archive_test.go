@@ -18,8 +18,11 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
@@ -34,21 +37,22 @@ func TestArchive(t *testing.T) {
 	n := found(t)
 	n.ShardLeaves, n.KeepLog = 256, 32
 	dir := filepath.Join(n.Dir, "archive")
-	stamping := n.stamping(t, demo.Gongan)
-	n.Configure = func(c *node.Config) {
+	stamping := n.stamping(t, demodata.Gongan)
+	n.Configure = func(c *host.Config) {
 		c.Archives = []string{dir}
 		stamping.configure(c)
 	}
-	n.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe) // the others join when these have pruned
+	n.Start(t, demodata.Gongan, demodata.Minzheng, demodata.Zhujian,
+		demodata.Renshe) // the others join when these have pruned
 	n.Ready(t)
 	consent := n.consent(t, form(demo.Wife(), "ZJ-ARCHIVE", 3))
-	old := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-ARCHIVE", consent.ID))
-	other := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-ARCHIVE", consent.ID))
-	system := n.Config(t, demo.Gongan).Systems[0].Name
-	if _, _, err := n.Clients[demo.Gongan].Search(soon(t), exchange.LedgerQuery{Case: "ZJ-ARCHIVE"}); err != nil {
+	old := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-ARCHIVE", consent.ID))
+	other := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-ARCHIVE", consent.ID))
+	system := n.Config(t, demodata.Gongan).Systems[0].Name
+	if _, _, err := n.Clients[demodata.Gongan].Search(soon(t), exchange.LedgerQuery{Case: "ZJ-ARCHIVE"}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.Nodes[demo.Minzheng].Archived().Standing(t.Context()); err != nil { // waits for a checkpoint
+	if _, err := n.Nodes[demodata.Minzheng].Query().Archived().Standing(t.Context()); err != nil { // waits for a checkpoint
 		t.Fatal(err)
 	}
 	earlier, sizes := n.recorded(t)
@@ -56,16 +60,16 @@ func TestArchive(t *testing.T) {
 		n.seal(t, dept)
 	}
 	later := nodetest.Now().AddDate(4, 0, 0)
-	if done, err := n.Nodes[demo.Gongan].Prune(t.Context(), later); !errors.Is(err, ledger.ErrArchived) || len(done) > 0 {
+	if done, err := n.Nodes[demodata.Gongan].Query().Prune(t.Context(), later); !errors.Is(err, ledger.ErrArchived) || len(done) > 0 {
 		t.Fatalf("pruned without an archive: %v, %v", done, err)
 	}
 	n.brokenOff(t, dir)
 	n.killed(t, earlier, sizes[0])
-	w, err := archive.Write(t.Context(), dir, n.Nodes[demo.Minzheng].Archived())
+	w, err := archive.Write(t.Context(), dir, n.Nodes[demodata.Minzheng].Query().Archived())
 	if err != nil || w.Size < 256 {
 		t.Fatalf("%+v, %v", w, err)
 	}
-	if again, err := archive.Write(t.Context(), dir, n.Nodes[demo.Gongan].Archived()); err != nil || len(again.Shards) > 0 && again.Shards[0].Number == 0 {
+	if again, err := archive.Write(t.Context(), dir, n.Nodes[demodata.Gongan].Query().Archived()); err != nil || len(again.Shards) > 0 && again.Shards[0].Number == 0 {
 		t.Fatalf("by another node: %+v, %v", again, err)
 	}
 	r, err := archive.Verify(t.Context(), dir, n.trusts(t), nil)
@@ -75,63 +79,64 @@ func TestArchive(t *testing.T) {
 	n.sameShard(t, dir)
 	n.nothingArchived(t, dir)
 	n.damagedArchive(t, dir)
-	if done, err := n.Nodes[demo.Gongan].Prune(t.Context(), nodetest.Now()); err != nil || len(done) > 0 {
+	if done, err := n.Nodes[demodata.Gongan].Query().Prune(t.Context(), nodetest.Now()); err != nil || len(done) > 0 {
 		t.Fatalf("what has to be kept is let go: %+v, %v", done, err)
 	}
-	all := len(n.rows(t, demo.Gongan, func(r exchange.LedgerRow) bool { return r.Index < 256 }))
+	all := len(n.rows(t, demodata.Gongan, func(r exchange.LedgerRow) bool { return r.Index < 256 }))
 	for _, dept := range n.Running() {
-		done, err := n.Nodes[dept].Prune(t.Context(), later)
+		done, err := n.Nodes[dept].Query().Prune(t.Context(), later)
 		if err != nil || len(done) == 0 || done[0].Kept >= 256 {
 			t.Fatalf("%s: %+v, %v", dept, done, err)
 		}
 	}
 
 	t.Run("erase", func(t *testing.T) { // an access that others do not keep is judged alike by all
-		done, err := n.Erase(t, demo.Minzheng, other.Receipt.Index, ledger.EraseRequest)
+		done, err := n.Erase(t, demodata.Minzheng, other.Receipt.Index, ledger.EraseRequest)
 		if err != nil || done[0].Result != "committed" {
 			t.Fatalf("%+v, %v", done, err)
 		}
 		wait.Until(t, "a quorum cosigns the erasure", func() bool {
-			row, err := n.Clients[demo.Gongan].Row(soon(t), done[0].Index)
+			row, err := n.Clients[demodata.Gongan].Row(soon(t), done[0].Index)
 			return err == nil && row.Cosigned
 		})
 	})
 	t.Run("join late", func(t *testing.T) { n.joinLate(t, later, all) })
-	n.Stop(t, demo.Gongan)
+	n.Stop(t, demodata.Gongan)
 	t.Run("with the archive", func(t *testing.T) {
-		if sound, err := node.Scrub(t.Context(), n.Config(t, demo.Gongan), n.Options(demo.Gongan), readHere); err != nil || sound < 256 {
+		if sound, err := maintain.Scrub(t.Context(), n.Config(t, demodata.Gongan), n.Options(demodata.Gongan), readHere); err != nil || sound < 256 {
 			t.Fatalf("%d entries hold: %v", sound, err)
 		}
-		n.Start(t, demo.Gongan)
+		n.Start(t, demodata.Gongan)
 		n.Ready(t)
 		wait.Until(t, "the index has the archive's entries", func() bool {
-			return len(n.rows(t, demo.Gongan, func(r exchange.LedgerRow) bool { return r.Index < 256 })) == all
+			return len(n.rows(t, demodata.Gongan, func(r exchange.LedgerRow) bool { return r.Index < 256 })) == all
 		})
-		if found := n.lookedBy(t, demo.Gongan, demo.Gongan, system); len(found) == 0 || slices.Min(found) >= 256 {
+		if found := n.lookedBy(t, demodata.Gongan, demodata.Gongan, system); len(found) == 0 ||
+			slices.Min(found) >= 256 {
 			t.Errorf("a viewing in the archive is not found by who has looked: %v", found)
 		}
-		found, err := n.Clients[demo.Gongan].Find(soon(t), exchange.LedgerQuery{})
+		found, err := n.Clients[demodata.Gongan].Find(soon(t), exchange.LedgerQuery{})
 		if err != nil || found.Unsearched.Entries != 0 {
 			t.Errorf("%+v, %v", found.Unsearched, err)
 		}
-		if _, err := n.Clients[demo.Gongan].Proof(soon(t), old.Receipt.Index); err != nil {
+		if _, err := n.Clients[demodata.Gongan].Proof(soon(t), old.Receipt.Index); err != nil {
 			t.Errorf("proof of an archived entry: %v", err)
 		}
-		wait.Until(t, "the feed leaves nothing out", func() bool { end, err := n.tail(t, demo.Gongan, -1); return err == nil && end >= 256 })
-		n.Stop(t, demo.Gongan)
+		wait.Until(t, "the feed leaves nothing out", func() bool { end, err := n.tail(t, demodata.Gongan, -1); return err == nil && end >= 256 })
+		n.Stop(t, demodata.Gongan)
 	})
 	t.Run("without the archive", func(t *testing.T) { n.withoutArchive(t, stamping, dir, old.Receipt.Index) })
 	t.Run("repair", func(t *testing.T) {
-		n.Stop(t, demo.Gongan)
-		shard := filepath.Join(n.Config(t, demo.Gongan).Data, "ledger.db.00000.shard")
+		n.Stop(t, demodata.Gongan)
+		shard := filepath.Join(n.Config(t, demodata.Gongan).Data, "ledger.db.00000.shard")
 		if err := os.WriteFile(shard, nil, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		done, err := node.Repair(t.Context(), n.Config(t, demo.Gongan), n.Options(demo.Gongan), readHere)
+		done, err := maintain.Repair(t.Context(), n.Config(t, demodata.Gongan), n.Options(demodata.Gongan), readHere)
 		if err != nil || len(done.Shards) != 1 || done.Database != nil || done.Entries < 256 {
 			t.Fatalf("%+v, %v", done, err)
 		}
-		n.Start(t, demo.Gongan)
+		n.Start(t, demodata.Gongan)
 		n.Ready(t)
 	})
 }
@@ -140,10 +145,10 @@ func TestArchive(t *testing.T) {
 // from nodes that have it mounted. Where none has, the other says what to do, and does it.
 func (n *network) joinLate(t *testing.T, later time.Time, all int) {
 	t.Helper()
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} { // parties of the access that was erased
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} { // parties of the access that was erased
 		wait.Until(t, string(dept)+" lets go of it", func() bool {
-			done, err := n.Nodes[dept].Prune(t.Context(), later)
-			return err == nil && slices.ContainsFunc(done, func(p node.Pruned) bool { return p.Number == 0 })
+			done, err := n.Nodes[dept].Query().Prune(t.Context(), later)
+			return err == nil && slices.ContainsFunc(done, func(p admin.Pruned) bool { return p.Number == 0 })
 		})
 	}
 	first := n.Running()
@@ -156,23 +161,23 @@ func (n *network) joinLate(t *testing.T, later time.Time, all int) {
 	}
 	mounted := n.Configure
 	n.Configure = nil
-	n.Start(t, demo.Shuiwu)
+	n.Start(t, demodata.Shuiwu)
 	n.Ready(t)
-	whole(demo.Shuiwu)
+	whole(demodata.Shuiwu)
 	n.Stop(t, n.Running()...)
 	n.Start(t, first...)
 	n.Ready(t)
-	n.Start(t, demo.Weijian)
+	n.Start(t, demodata.Weijian)
 	wait.Until(t, "the node says that it needs an archive", func() bool {
-		_, body := n.Call(t, demo.Weijian, "GET", "/readyz", "", nil)
+		_, body := n.Call(t, demodata.Weijian, "GET", "/readyz", "", nil)
 		var conditions []condition
 		return json.Unmarshal(body, &conditions) == nil && slices.ContainsFunc(conditions, func(c condition) bool { return c.Name == "archive" && !c.OK })
 	})
-	n.Stop(t, demo.Weijian)
+	n.Stop(t, demodata.Weijian)
 	n.Configure = mounted
-	n.Start(t, demo.Weijian, demo.Shuiwu)
+	n.Start(t, demodata.Weijian, demodata.Shuiwu)
 	n.Ready(t)
-	whole(demo.Weijian)
+	whole(demodata.Weijian)
 }
 
 // snapshotAgain has each running node take a new Raft snapshot. The last one can be older than the entries that were
@@ -219,7 +224,7 @@ func (n *network) tailStops(t *testing.T, dir string, archived int64) {
 	t.Helper()
 	var last int64
 	var err error
-	wait.Until(t, "the feed stops", func() bool { last, err = n.tail(t, demo.Gongan, -1); return err != nil })
+	wait.Until(t, "the feed stops", func() bool { last, err = n.tail(t, demodata.Gongan, -1); return err != nil })
 	e := exchange.AsError(err)
 	if e.Code != exchange.CodeArchived || !strings.Contains(e.Msg, dir) {
 		t.Fatalf("after %d: %v", last, err)
@@ -229,7 +234,7 @@ func (n *network) tailStops(t *testing.T, dir string, archived int64) {
 	if err != nil || on <= last || on >= archived {
 		t.Errorf("%q: %v", e.Msg, err)
 	}
-	if end, err := n.tail(t, demo.Gongan, on); err != nil || end < archived {
+	if end, err := n.tail(t, demodata.Gongan, on); err != nil || end < archived {
 		t.Errorf("after %d it ends at %d, %v", on, end, err)
 	}
 }
@@ -243,53 +248,53 @@ func (n *network) withoutArchive(t *testing.T, stamping *stampingNode, dir strin
 	if err := os.Rename(dir, dir+".away"); err != nil {
 		t.Fatal(err)
 	}
-	cfg := n.Config(t, demo.Gongan)
-	if _, err := node.Scrub(t.Context(), cfg, n.Options(demo.Gongan), readHere); !errors.Is(err, ledger.ErrArchived) || errors.Is(err, node.ErrDamaged) {
+	cfg := n.Config(t, demodata.Gongan)
+	if _, err := maintain.Scrub(t.Context(), cfg, n.Options(demodata.Gongan), readHere); !errors.Is(err, ledger.ErrArchived) || errors.Is(err, maintain.ErrDamaged) {
 		t.Errorf("scrub: %v", err)
 	}
-	n.Start(t, demo.Gongan)
+	n.Start(t, demodata.Gongan)
 	n.Ready(t)
 	stamping.dates(t, mustRead(t, filepath.Join(dir+".away", "00000.zip")))
 	wait.Until(t, "the node says what it does not search", func() bool {
-		found, err := n.Clients[demo.Gongan].Find(soon(t), exchange.LedgerQuery{})
+		found, err := n.Clients[demodata.Gongan].Find(soon(t), exchange.LedgerQuery{})
 		return err == nil && found.Unsearched.Entries > 0
 	})
 	n.tailStops(t, dir, int64(archived))
-	if _, err := n.Clients[demo.Gongan].Row(soon(t), pruned); exchange.KindOf(err) != exchange.NotFound {
+	if _, err := n.Clients[demodata.Gongan].Row(soon(t), pruned); exchange.KindOf(err) != exchange.NotFound {
 		t.Errorf("an entry out of reach: %v", err)
 	}
 	late := n.consent(t, form(demo.Wife(), "ZJ-LATER", 1))
-	answer := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-LATER", late.ID))
+	answer := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-LATER", late.ID))
 	wait.Until(t, "a quorum cosigns what came since", func() bool {
-		row, err := n.Clients[demo.Gongan].Row(soon(t), answer.Receipt.Index)
+		row, err := n.Clients[demodata.Gongan].Row(soon(t), answer.Receipt.Index)
 		return err == nil && row.Cosigned
 	})
-	if _, err := n.Clients[demo.Gongan].Proof(soon(t), answer.Receipt.Index); err != nil {
+	if _, err := n.Clients[demodata.Gongan].Proof(soon(t), answer.Receipt.Index); err != nil {
 		t.Errorf("proof: %v", err)
 	}
 	// Who asks it for those entries learns that they lie in an archive, and how far.
-	s, err := n.turn(t, demo.Renshe).client.Leaves(soon(t), demo.Gongan, pruned, 256)
+	s, err := n.turn(t, demodata.Renshe).client.Leaves(soon(t), demodata.Gongan, pruned, 256)
 	if err != nil || s.Until != 256 || len(s.Frames) > 0 {
 		t.Errorf("leaves until %d, %d frames, %v", s.Until, len(s.Frames), err)
 	}
 	var file bytes.Buffer
-	config, err := os.ReadFile(n.Site(demo.Gongan).Config)
+	config, err := os.ReadFile(n.Site(demodata.Gongan).Config)
 	if err != nil {
 		t.Fatal(err)
 	}
-	saved, err := n.Nodes[demo.Gongan].Backup(t.Context(), node.BackupRequest{Config: config}, &file)
+	saved, err := n.Nodes[demodata.Gongan].Backup(t.Context(), admin.BackupRequest{Config: config}, &file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	restore := func(archives string) (node.Restored, error) { // the configuration names none
+	restore := func(archives string) (maintain.Restored, error) { // the configuration names none
 		config := bytes.Replace(config, []byte("\nvault:"), []byte("\narchives: ["+archives+"]\nvault:"), 1)
-		path := filepath.Join(filepath.Dir(n.Site(demo.Gongan).Config), "restore.yaml")
+		path := filepath.Join(filepath.Dir(n.Site(demodata.Gongan).Config), "restore.yaml")
 		if err := os.WriteFile(path, config, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		return node.Restore(t.Context(), node.RestoreRequest{Config: path, From: bytes.NewReader(file.Bytes()), Data: t.TempDir() + "/data"}, n.Options(demo.Gongan))
+		return maintain.Restore(t.Context(), maintain.RestoreRequest{Config: path, From: bytes.NewReader(file.Bytes()), Data: t.TempDir() + "/data"}, n.Options(demodata.Gongan))
 	}
-	if _, err := restore(dir); !errors.Is(err, node.ErrBackupArchive) {
+	if _, err := restore(dir); !errors.Is(err, maintain.ErrBackupArchive) {
 		t.Errorf("restored without the archive: %v", err)
 	}
 	if err := os.Rename(dir+".away", dir); err != nil {
@@ -340,7 +345,7 @@ func (n *network) brokenOff(t *testing.T, dir string) {
 	t.Helper()
 	for limit, ended := 1000, true; ended; limit *= 3 {
 		left := limit
-		_, err := archive.Write(t.Context(), dir, ending{n.Nodes[demo.Minzheng].Archived(), &left, func() error { return errEnded }})
+		_, err := archive.Write(t.Context(), dir, ending{n.Nodes[demodata.Minzheng].Query().Archived(), &left, func() error { return errEnded }})
 		if ended = err != nil; ended && !errors.Is(err, errEnded) {
 			t.Fatalf("ended after %d bytes: %v", limit, err)
 		}
@@ -369,7 +374,8 @@ func (n *network) sameShard(t *testing.T, dir string) {
 	}
 	for _, dept := range n.Running() {
 		var got bytes.Buffer
-		if err := n.Nodes[dept].Archived().Shard(t.Context(), 0, &got); err != nil || !bytes.Equal(got.Bytes(), want) {
+		if err := n.Nodes[dept].Query().Archived().Shard(t.Context(), 0, &got); err != nil || !bytes.Equal(got.Bytes(),
+			want) {
 			t.Errorf("%s has another shard: %v", dept, err)
 		}
 	}
@@ -401,7 +407,7 @@ func (n *network) damagedArchive(t *testing.T, dir string) {
 			t.Fatal(err)
 		}
 	}
-	if _, err := archive.Write(t.Context(), dir, n.Nodes[demo.Gongan].Archived()); err != nil {
+	if _, err := archive.Write(t.Context(), dir, n.Nodes[demodata.Gongan].Query().Archived()); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := archive.Verify(t.Context(), dir, n.trusts(t), nil); err != nil {

@@ -25,6 +25,7 @@ import (
 
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -41,7 +42,7 @@ type operation struct {
 // answer is one that the contract describes and never a failure of the node, and none tells the
 // township what the department has asked. `go test -run TestNetwork ./exchange/internal/node -rapid.checks=20000` goes on for longer.
 func everyOperationAttacked(t *testing.T, n *network) {
-	_, spec := n.Call(t, demo.Zhujian, "GET", "/api/v1/openapi.yaml", "", nil)
+	_, spec := n.Call(t, demodata.Zhujian, "GET", "/api/v1/openapi.yaml", "", nil)
 	doc, err := openapi3.NewLoader().LoadFromData(spec)
 	if err != nil {
 		t.Fatal(err)
@@ -56,8 +57,8 @@ func everyOperationAttacked(t *testing.T, n *network) {
 	reached, validated := map[int]int{}, map[string]bool{}
 	rapid.Check(t, func(rt *rapid.T) {
 		for _, op := range ops {
-			req, path := op.request(rt, n.Site(demo.Zhujian).URL)
-			unit, token := rapid.Bool().Draw(rt, "as a township"), n.Site(demo.Zhujian).Token
+			req, path := op.request(rt, n.Site(demodata.Zhujian).URL)
+			unit, token := rapid.Bool().Draw(rt, "as a township"), n.Site(demodata.Zhujian).Token
 			if unit {
 				token = tokenOf(town)
 			}
@@ -212,8 +213,8 @@ func drawBody(t *rapid.T, schema *openapi3.SchemaRef) []byte {
 func known() map[string][]any {
 	return map[string][]any{
 		"holder": {"minzheng", "gongan", "zhujian"}, "provider": {"minzheng"}, "department": {"minzheng", "zhujian"},
-		"item": {string(demo.MarriageRecord)}, "class": {"civil"}, "name": {"marriage-record"}, "field": {"marital_status", "spouse_name"},
-		"purpose": {string(demo.StoryPurpose)}, "purposes": {[]any{string(demo.StoryPurpose)}}, "matter": {string(demo.StoryMatter)},
+		"item": {string(demodata.MarriageRecord)}, "class": {"civil"}, "name": {"marriage-record"}, "field": {"marital_status", "spouse_name"},
+		"purpose": {string(demodata.StoryPurpose)}, "purposes": {[]any{string(demodata.StoryPurpose)}}, "matter": {string(demo.StoryMatter)},
 		"operator": {string(handler)}, "officer": {string(handler)}, "second": {string(reviewer)}, "case": {"ZJ-ATTACK"},
 		"officers": {[]any{string(handler), string(reviewer)}}, "kind": {"person"}, "subject": {map[string]any{"kind": "person", "id": demo.Wife().ID}},
 		"notAfter": {nodetest.Now().Add(time.Hour).UTC().Format(time.RFC3339)}, "notBefore": {nil}, "maxReads": {1, 3},
@@ -268,7 +269,7 @@ func draw(t *rapid.T, name string, ref *openapi3.SchemaRef) any {
 // smuggledRequests are framed so that a proxy in front could see fewer requests than the
 // node: the node answers one at most, with a refusal, and hangs up.
 func smuggledRequests(t *testing.T, n *network) {
-	site := n.Site(demo.Zhujian)
+	site := n.Site(demodata.Zhujian)
 	head := "Host: " + strings.TrimPrefix(site.URL, "https://") + "\r\nAuthorization: Bearer " + site.Token + "\r\n"
 	second := "GET /api/v1/catalogue HTTP/1.1\r\n" + head + "\r\n"
 	for name, raw := range map[string]string{

@@ -10,15 +10,15 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
 )
 
 // authority is who founded a network: what the tests need to sign in its name.
 type authority struct {
-	genesis node.Genesis
+	genesis governance.Genesis
 	first   ledger.Frame // of the genesis
 	cert    gm.Digest    // under which it was signed
 	keys    *keyring.Keyring
@@ -35,7 +35,7 @@ func (n *network) authority(t *testing.T) authority {
 	if a.keys, err = keyring.Open(filepath.Join(dir, "keys.xq"), passphrase, gm.Emmansun()); err != nil {
 		t.Fatal(err)
 	}
-	if a.genesis, err = node.ReadGenesis(filepath.Join(n.Dir, "genesis.json")); err != nil {
+	if a.genesis, err = governance.ReadGenesis(filepath.Join(n.Dir, "genesis.json")); err != nil {
 		t.Fatal(err)
 	}
 	var body ledger.FrameBody
@@ -54,7 +54,7 @@ func (a authority) frame(seq uint64, prev gm.Digest, entries [][]byte) ([]byte, 
 // carry brings a frame of the authority, which runs no node, to the leader.
 func (n *network) carry(t *testing.T, frame []byte) {
 	t.Helper()
-	carrier := n.turn(t, demo.Shuiwu)
+	carrier := n.turn(t, demodata.Shuiwu)
 	wait.Until(t, "the leader takes the authority's frame", func() bool {
 		for _, d := range n.Running() {
 			if carrier.client.Forward(t.Context(), d, frame) == nil {

@@ -13,8 +13,9 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger/checkpoint"
 )
@@ -24,31 +25,31 @@ import (
 func TestRestoredCosigns(t *testing.T) {
 	t.Parallel()
 	n := grow(t)
-	config, err := os.ReadFile(n.Site(demo.Gongan).Config)
+	config, err := os.ReadFile(n.Site(demodata.Gongan).Config)
 	if err != nil {
 		t.Fatal(err)
 	}
 	wait.Until(t, "a checkpoint covers all that this node has cosigned", func() bool {
-		_, page := n.Call(t, demo.Gongan, "GET", "/metrics", "", nil)
+		_, page := n.Call(t, demodata.Gongan, "GET", "/metrics", "", nil)
 		return bytes.Contains(page, []byte("\nxinqiao_ledger_cosigned_lag_entries 0\n"))
 	})
 	var file bytes.Buffer
-	saved, err := n.Nodes[demo.Gongan].Backup(t.Context(), node.BackupRequest{Config: config}, &file)
+	saved, err := n.Nodes[demodata.Gongan].Backup(t.Context(), admin.BackupRequest{Config: config}, &file)
 	if err != nil || saved.Entries == 0 || saved.Cosigned == 0 {
 		t.Fatal(saved, err)
 	}
 	n.Stop(t, n.All()...)
-	cfg := n.Config(t, demo.Gongan)
+	cfg := n.Config(t, demodata.Gongan)
 	if err := os.RemoveAll(cfg.Data); err != nil {
 		t.Fatal(err)
 	}
-	done, err := node.Restore(t.Context(), node.RestoreRequest{Config: n.Site(demo.Gongan).Config, From: bytes.NewReader(file.Bytes())}, n.Options(demo.Gongan))
+	done, err := maintain.Restore(t.Context(), maintain.RestoreRequest{Config: n.Site(demodata.Gongan).Config, From: bytes.NewReader(file.Bytes())}, n.Options(demodata.Gongan))
 	if err != nil || !done.Proven || !done.Alone || done.Entries != saved.Entries || !done.Until.Equal(saved.Until) || len(done.Placed)+len(done.Differs) > 0 {
 		t.Fatalf("%+v, %v; saved %+v", done, err, saved)
 	}
-	n.Start(t, demo.Gongan)
-	other := n.turn(t, demo.Renshe)
-	notes, err := other.client.Notes(t.Context(), demo.Gongan)
+	n.Start(t, demodata.Gongan)
+	other := n.turn(t, demodata.Renshe)
+	notes, err := other.client.Notes(t.Context(), demodata.Gongan)
 	if err != nil || len(notes) == 0 {
 		t.Fatal(notes, err)
 	}
@@ -56,13 +57,13 @@ func TestRestoredCosigns(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := other.client.Cosign(t.Context(), demo.Gongan, head.Size, head.Root); exchange.KindOf(err) != exchange.Unavailable {
+	if _, err := other.client.Cosign(t.Context(), demodata.Gongan, head.Size, head.Root); exchange.KindOf(err) != exchange.Unavailable {
 		t.Errorf("told nothing, it answers %v", err)
 	}
-	if err := other.client.Publish(t.Context(), demo.Gongan, notes[0]); err != nil {
+	if err := other.client.Publish(t.Context(), demodata.Gongan, notes[0]); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := other.client.Cosign(t.Context(), demo.Gongan, head.Size, head.Root); err != nil {
+	if _, err := other.client.Cosign(t.Context(), demodata.Gongan, head.Size, head.Root); err != nil {
 		t.Errorf("told what it has cosigned: %v", err)
 	}
 }
@@ -71,16 +72,16 @@ func TestRestoredCosigns(t *testing.T) {
 func TestBackupEnds(t *testing.T) {
 	t.Parallel()
 	n := found(t)
-	if _, err := node.Backup(t.Context(), n.Config(t, demo.Gongan), node.BackupRequest{}, &bytes.Buffer{}, n.Options(demo.Gongan)); !errors.Is(err, node.ErrNoLedger) {
+	if _, err := maintain.Backup(t.Context(), n.Config(t, demodata.Gongan), admin.BackupRequest{}, &bytes.Buffer{}, n.Options(demodata.Gongan)); !errors.Is(err, maintain.ErrNoLedger) {
 		t.Errorf("before the first start: %v", err)
 	}
 	n.Start(t, n.All()...)
 	n.Ready(t)
-	cfg := n.Config(t, demo.Gongan)
+	cfg := n.Config(t, demodata.Gongan)
 	if err := os.WriteFile(filepath.Join(cfg.Vault, "large.rec"), make([]byte, 16<<20), 0o600); err != nil { // more than a socket holds
 		t.Fatal(err)
 	}
-	socket, err := net.Dial("unix", filepath.Join(cfg.Data, node.AdminSocket))
+	socket, err := net.Dial("unix", filepath.Join(cfg.Data, admin.SocketName))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -92,7 +93,7 @@ func TestBackupEnds(t *testing.T) {
 		t.Fatal(err)
 	}
 	begun := time.Now()
-	n.Stop(t, demo.Gongan)
+	n.Stop(t, demodata.Gongan)
 	if took := time.Since(begun); took > 10*time.Second {
 		t.Errorf("it stops after %v", took)
 	}
@@ -104,12 +105,12 @@ func TestRestoreVerifies(t *testing.T) {
 	t.Parallel()
 	n := grow(t)
 	var file bytes.Buffer
-	if _, err := n.Nodes[demo.Gongan].Backup(t.Context(), node.BackupRequest{}, &file); err != nil {
+	if _, err := n.Nodes[demodata.Gongan].Backup(t.Context(), admin.BackupRequest{}, &file); err != nil {
 		t.Fatal(err)
 	}
 	n.Stop(t, n.All()...)
-	cfg := n.Config(t, demo.Gongan)
-	o := n.Options(demo.Gongan)
+	cfg := n.Config(t, demodata.Gongan)
+	o := n.Options(demodata.Gongan)
 	o.Crash = func(point string) {
 		if point != "restore-written" {
 			return
@@ -141,8 +142,8 @@ func TestRestoreVerifies(t *testing.T) {
 				t.Fatal(err)
 			}
 		} // and then over what the first has left
-		_, err := node.Restore(t.Context(), node.RestoreRequest{Config: n.Site(demo.Gongan).Config, From: bytes.NewReader(file.Bytes()), Verify: verify}, o)
-		if errors.Is(err, node.ErrDamaged) != verify || (err != nil) != verify {
+		_, err := maintain.Restore(t.Context(), maintain.RestoreRequest{Config: n.Site(demodata.Gongan).Config, From: bytes.NewReader(file.Bytes()), Verify: verify}, o)
+		if errors.Is(err, maintain.ErrDamaged) != verify || (err != nil) != verify {
 			t.Errorf("verify %t: %v", verify, err)
 		}
 	}

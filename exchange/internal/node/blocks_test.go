@@ -12,8 +12,12 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
+	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
@@ -31,7 +35,7 @@ func blockOf(actor ...exchange.Subject) exchange.BlockForm {
 // wantBlocked asks a node that is no register about the demo's child.
 func (c *centre) wantBlocked(t *testing.T, actor exchange.Subject, want bool) {
 	t.Helper()
-	blocked := got(node.Blocks(c.Nodes[demo.Minzheng]).Blocked(t.Context(), demo.Child(), actor, false))(t)
+	blocked := got(node.Blocks(c.Nodes[demodata.Minzheng]).Blocked(t.Context(), demo.Child(), actor, false))(t)
 	if blocked != want {
 		t.Errorf("blocked is %t", blocked)
 	}
@@ -39,7 +43,7 @@ func (c *centre) wantBlocked(t *testing.T, actor exchange.Subject, want bool) {
 
 func (c *centre) wantUnanswered(t *testing.T, register exchange.Dept) {
 	t.Helper()
-	_, err := node.Blocks(c.Nodes[demo.Minzheng]).Blocked(t.Context(), demo.Child(), demo.Widow(), false)
+	_, err := node.Blocks(c.Nodes[demodata.Minzheng]).Blocked(t.Context(), demo.Child(), demo.Widow(), false)
 	if !exchange.Is(err, exchange.Unavailable) || !strings.Contains(exchange.AsError(err).Msg, string(register)) {
 		t.Errorf("without an answer of %s: %v", register, err)
 	}
@@ -65,29 +69,29 @@ func (c *centre) setBlockKey(t *testing.T, dept exchange.Dept) {
 }
 
 func (r reorganisation) blocks(t *testing.T) {
-	register := r.Clients[demo.Shuiwu]
+	register := r.Clients[demodata.Shuiwu]
 	order := blockOf(demo.Wife(), passport("TEST12AB34"))
 	order.Subject = append(order.Subject, demo.Newborn()) // more links than one frame has room for
 	if _, err := register.Block(t.Context(), client.NewKey(), order); !exchange.Is(err, exchange.Invalid) {
 		t.Errorf("a member that is no register: %v", err)
 	}
-	r.setBlockKey(t, demo.Zhujian) // nobody asks it, or every check below would fail
-	item := demo.Catalogue(demo.Shuiwu)[0]
+	r.setBlockKey(t, demodata.Zhujian) // nobody asks it, or every check below would fail
+	item := demodata.Catalogue(demodata.Shuiwu)[0]
 	r.changeBaseline(t, "relationships:\n", fmt.Sprintf(
 		"relationships:\n  - {kind: guardian, holder: shuiwu, item: %s, fields: [%s]}\n",
 		item.Item, item.Fields[0].Name))
 	r.malformedBlocks(t)
 	var backup bytes.Buffer
-	got(r.Nodes[demo.Shuiwu].Backup(t.Context(), node.BackupRequest{}, &backup))(t)
+	got(r.Nodes[demodata.Shuiwu].Backup(t.Context(), admin.BackupRequest{}, &backup))(t)
 
 	consent := form(demo.Child(), "ZJ-BLOCKED", 5)
 	consent.Guardian = &exchange.Deputy{Subject: demo.Wife(), Evidence: []string{order.Document}, MinorsView: "agrees"}
-	given := got(r.Clients[demo.Zhujian].Register(t.Context(), client.NewKey(), consent))(t)
+	given := got(r.Clients[demodata.Zhujian].Register(t.Context(), client.NewKey(), consent))(t)
 	q := question(demo.Child(), consent.Case, given.ID)
 	q.Supervisor = "op-0601"
 	key := client.NewKey()
 	first := got(register.Block(t.Context(), key, order))(t)
-	denied := policy.Codes(r.ask(t, demo.Zhujian, nil, q).Reasons)
+	denied := policy.Codes(r.ask(t, demodata.Zhujian, nil, q).Reasons)
 	if !slices.Equal(denied, []exchange.Code{exchange.DenyRelationship}) {
 		t.Errorf("a blocked parent's consent on paper: %v", denied)
 	}
@@ -119,7 +123,7 @@ func (r reorganisation) blocks(t *testing.T) {
 	r.restoreRegister(t, backup.Bytes())
 	r.wantBlocked(t, passport("TEST12AB34"), true)
 	r.wantBlocked(t, demo.Wife(), false)
-	if a := got(r.Clients[demo.Zhujian].Ask(t.Context(), client.NewKey(), q))(t); a.Outcome != exchange.Refused {
+	if a := got(r.Clients[demodata.Zhujian].Ask(t.Context(), client.NewKey(), q))(t); a.Outcome != exchange.Refused {
 		t.Error("paper is enough while the child has a block that is newer than the register's backup")
 	}
 	r.oldBlock(t)
@@ -129,9 +133,9 @@ func (r reorganisation) blocks(t *testing.T) {
 func (r reorganisation) oldBlock(t *testing.T) {
 	form := blockOf(demo.Husband())
 	form.Subject = []exchange.Subject{demo.Widow()}
-	register := r.Clients[demo.Weijian]
+	register := r.Clients[demodata.Weijian]
 	got(register.Block(t.Context(), client.NewKey(), blockOf(demo.Widow())))(t)
-	p := node.Party(r.Nodes[demo.Weijian])
+	p := node.Party(r.Nodes[demodata.Weijian])
 	key := func(name string) string {
 		tag := got(p.Keys.LocalTag("block", []byte(name)))(t)
 		return fmt.Sprintf("%x", tag[:len(ledger.ID{})])
@@ -149,12 +153,12 @@ func (r reorganisation) oldBlock(t *testing.T) {
 		check(t, p.Append(t.Context(), "test", p.FactEntry(change)))
 	}
 	onPaper := func(subject exchange.Subject) (bool, error) {
-		return node.Blocks(r.Nodes[demo.Minzheng]).Blocked(t.Context(), subject, passport("TEST56CD78"), true)
+		return node.Blocks(r.Nodes[demodata.Minzheng]).Blocked(t.Context(), subject, passport("TEST56CD78"), true)
 	}
 	if _, err := onPaper(demo.Widow()); !exchange.Is(err, exchange.Unavailable) {
 		t.Errorf("paper for somebody whom the block may protect: %v", err)
 	}
-	if found := r.findings(t, demo.Weijian, node.ReasonBlockSubject); found == "" {
+	if found := r.findings(t, demodata.Weijian, maintain.ReasonBlockSubject); found == "" {
 		t.Error("doctor does not report a block without its subject")
 	}
 	if again := got(register.Block(t.Context(), client.NewKey(), form))(t); again.ID != id {
@@ -176,7 +180,7 @@ func (c *centre) malformedBlocks(t *testing.T) {
 	} {
 		f := blockOf(demo.Wife())
 		change(&f)
-		_, err := c.Clients[demo.Shuiwu].Block(t.Context(), client.NewKey(), f)
+		_, err := c.Clients[demodata.Shuiwu].Block(t.Context(), client.NewKey(), f)
 		if err == nil || exchange.AsError(err).Pointer != pointer {
 			t.Errorf("%s: %v", pointer, err)
 		}
@@ -184,21 +188,21 @@ func (c *centre) malformedBlocks(t *testing.T) {
 }
 
 func (c *centre) liftsOne(t *testing.T, id, other string) {
-	register := c.Clients[demo.Shuiwu]
-	l := c.signLifting(t, demo.Shuiwu, id)
+	register := c.Clients[demodata.Shuiwu]
+	l := c.signLifting(t, demodata.Shuiwu, id)
 	one := l.Signatures[0]
 	for name, signatures := range map[string][]exchange.OfficerSignature{
 		"alone":                 {one},
 		"twice":                 {one, one},
 		"in a colleague's name": {one, {By: l.Signatures[1].By, Value: one.Value}},
-		"for another block":     c.signLifting(t, demo.Shuiwu, other).Signatures,
+		"for another block":     c.signLifting(t, demodata.Shuiwu, other).Signatures,
 	} {
 		_, err := register.LiftBlock(t.Context(), id, exchange.Lifting{Document: l.Document, Signatures: signatures})
 		if !exchange.Is(err, exchange.Invalid) {
 			t.Errorf("signed %s: %v", name, err)
 		}
 	}
-	if _, err := c.Clients[demo.Gongan].LiftBlock(t.Context(), id, l); !exchange.Is(err, exchange.NotFound) {
+	if _, err := c.Clients[demodata.Gongan].LiftBlock(t.Context(), id, l); !exchange.Is(err, exchange.NotFound) {
 		t.Errorf("at another department: %v", err)
 	}
 	for range 2 {
@@ -214,49 +218,50 @@ func (c *centre) liftsOne(t *testing.T, id, other string) {
 
 // restoreRegister loses the register's data, rotates its master keys and restores a backup.
 func (c *centre) restoreRegister(t *testing.T, backup []byte) {
-	cfg := c.Config(t, demo.Shuiwu)
-	certs, _ := node.Party(c.Nodes[demo.Shuiwu]).Ledger.AppliedCerts(demo.Shuiwu)
-	c.Stop(t, demo.Shuiwu)
-	c.wantUnanswered(t, demo.Shuiwu)
+	cfg := c.Config(t, demodata.Shuiwu)
+	certs, _ := node.Party(c.Nodes[demodata.Shuiwu]).Ledger.AppliedCerts(demodata.Shuiwu)
+	c.Stop(t, demodata.Shuiwu)
+	c.wantUnanswered(t, demodata.Shuiwu)
 	check(t, os.RemoveAll(cfg.Data))
 	check(t, os.RemoveAll(cfg.Vault))
-	keys := got(node.OpenDepartmentKeys(cfg, certs.Sign))(t)
+	keys := got(host.OpenCertified(cfg, gm.Emmansun(), certs.Sign))(t)
 	check(t, keys.AddLocal(c.Now()))
 	check(t, keys.AddTag(c.Now().AddDate(0, 2, 0).Format("2006-01"), c.Now()))
 	check(t, keys.Close())
-	request := node.RestoreRequest{Config: c.Site(demo.Shuiwu).Config, From: bytes.NewReader(backup)}
-	got(node.Restore(t.Context(), request, c.Options(demo.Shuiwu)))(t)
+	request := maintain.RestoreRequest{Config: c.Site(demodata.Shuiwu).Config, From: bytes.NewReader(backup)}
+	got(maintain.Restore(t.Context(), request, c.Options(demodata.Shuiwu)))(t)
 	c.Log.Expect("its data directory is an older copy", "has cosigned a head and had forgotten it")
-	c.Start(t, demo.Shuiwu)
+	c.Start(t, demodata.Shuiwu)
 	c.Ready(t)
 }
 
 // inheritedBlocks follows the withdrawal of both registers. Their successor has only the keyring of shuiwu.
 func (r reorganisation) inheritedBlocks(t *testing.T) {
 	r.wantBlocked(t, passport("TEST12AB34"), true)
-	r.wantUnanswered(t, demo.Weijian)
-	successor := r.Clients[demo.Gongan]
+	r.wantUnanswered(t, demodata.Weijian)
+	successor := r.Clients[demodata.Gongan]
 	got(successor.Block(t.Context(), client.NewKey(), blockOf(demo.Wife())))(t)
-	lost := got(node.Party(r.Nodes[demo.Gongan]).Fact(t.Context(), ledger.FactBlockKey, string(demo.Weijian)))(t)
-	if found := r.findings(t, demo.Gongan, node.ReasonBlockKey); found !=
+	lost := got(node.Party(r.Nodes[demodata.Gongan]).Fact(t.Context(), ledger.FactBlockKey,
+		string(demodata.Weijian)))(t)
+	if found := r.findings(t, demodata.Gongan, maintain.ReasonBlockKey); found !=
 		fmt.Sprintf("blocks weijian: %x\n", lost.Commitment[:]) {
 		t.Errorf("doctor at the successor: %q", found)
 	}
-	if keys := got(node.Blocks(r.Nodes[demo.Minzheng]).Unanswered(t.Context()))(t); len(keys) > 0 {
+	if keys := got(node.Blocks(r.Nodes[demodata.Minzheng]).Unanswered(t.Context()))(t); len(keys) > 0 {
 		t.Errorf("at a member that cannot repair it: %v", keys)
 	}
 	r.changeBaseline(t, "bases: [", fmt.Sprintf("lost_block_keys: [%x]\nbases: [", lost.Commitment[:]))
 	list := got(successor.Blocks(t.Context(), exchange.Page{}))(t).Blocks
-	if len(list) != 3 || list[2].Register != demo.Shuiwu || list[2].Reason != exchange.BlockCustody {
+	if len(list) != 3 || list[2].Register != demodata.Shuiwu || list[2].Reason != exchange.BlockCustody {
 		t.Fatalf("listed: %+v", list)
 	}
-	got(successor.LiftBlock(t.Context(), list[2].ID, r.signLifting(t, demo.Gongan, list[2].ID)))(t)
+	got(successor.LiftBlock(t.Context(), list[2].ID, r.signLifting(t, demodata.Gongan, list[2].ID)))(t)
 	r.wantBlocked(t, passport("TEST12AB34"), false)
 	r.wantBlocked(t, demo.Wife(), true)
 
-	r.setBlockKey(t, demo.Gongan) // as if the node had been given a new keyring
-	r.wantUnanswered(t, demo.Gongan)
-	if keys := got(node.Blocks(r.Nodes[demo.Gongan]).Unanswered(t.Context()))(t); len(keys) != 1 {
+	r.setBlockKey(t, demodata.Gongan) // as if the node had been given a new keyring
+	r.wantUnanswered(t, demodata.Gongan)
+	if keys := got(node.Blocks(r.Nodes[demodata.Gongan]).Unanswered(t.Context()))(t); len(keys) != 1 {
 		t.Errorf("with another keyring: %v", keys)
 	}
 }

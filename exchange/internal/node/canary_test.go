@@ -14,8 +14,9 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -99,7 +100,7 @@ func planted(t *testing.T) *canaries {
 		c.add(s.ID)
 	}
 	for _, s := range []exchange.Subject{demo.Wife(), demo.Elder()} {
-		for _, f := range recordOf(t, demo.Minzheng, demo.MarriageRecord, s).Fields {
+		for _, f := range recordOf(t, demodata.Minzheng, demodata.MarriageRecord, s).Fields {
 			if len(f.Value) >= 6 { // shorter ones occur by chance
 				c.add(f.Value)
 			}
@@ -138,7 +139,7 @@ func (n *network) nothingInTheClear(t *testing.T) {
 		look.notIn(t, "a page of metrics", page)
 	}
 	var backup bytes.Buffer
-	if saved, err := n.Nodes[demo.Weijian].Backup(t.Context(), node.BackupRequest{Config: []byte("none")}, &backup); err != nil || saved.Entries == 0 {
+	if saved, err := n.Nodes[demodata.Weijian].Backup(t.Context(), admin.BackupRequest{Config: []byte("none")}, &backup); err != nil || saved.Entries == 0 {
 		t.Fatal(saved, err)
 	}
 	look.notIn(t, "a backup", backup.Bytes())
@@ -152,7 +153,7 @@ func (n *network) nothingInTheClear(t *testing.T) {
 		t.Errorf("only %d files with %d bytes were looked at", files, size)
 	}
 	// The search itself must be able to find something, at the very end as well.
-	config, err := os.ReadFile(n.Site(demo.Minzheng).Config)
+	config, err := os.ReadFile(n.Site(demodata.Minzheng).Config)
 	if err != nil || len(look.in(config)) == 0 {
 		t.Errorf("the operator does not stand in the configuration: %v", err)
 	}

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -21,7 +21,7 @@ func TestLargeCatalogue(t *testing.T) {
 	n := found(t)
 	write := func(count int) {
 		t.Helper()
-		items := demo.Catalogue(demo.Gongan)
+		items := demodata.Catalogue(demodata.Gongan)
 		for i := range count {
 			item := items[0]
 			item.Item = exchange.Item(fmt.Sprintf("many/record-%d", i))
@@ -31,14 +31,14 @@ func TestLargeCatalogue(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(n.Config(t, demo.Gongan).Catalogue, b, 0o600); err != nil {
+		if err := os.WriteFile(n.Config(t, demodata.Gongan).Catalogue, b, 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
 	elsewhere := func(item exchange.Item, status int) {
 		t.Helper()
 		wait.Until(t, fmt.Sprintf("%s is %d", item, status), func() bool {
-			got, _ := n.Call(t, demo.Minzheng, http.MethodGet, "/api/v1/catalogue/"+string(item), "", nil)
+			got, _ := n.Call(t, demodata.Minzheng, http.MethodGet, "/api/v1/catalogue/"+string(item), "", nil)
 			return got == status
 		})
 	}
@@ -46,10 +46,10 @@ func TestLargeCatalogue(t *testing.T) {
 	n.Start(t, n.All()...)
 	n.Ready(t)
 	elsewhere("many/record-599", http.StatusOK)
-	n.Stop(t, demo.Gongan)
+	n.Stop(t, demodata.Gongan)
 	write(3)
-	n.Start(t, demo.Gongan)
+	n.Start(t, demodata.Gongan)
 	elsewhere("many/record-599", http.StatusNotFound)
 	elsewhere("many/record-2", http.StatusOK)
-	elsewhere(demo.HouseholdRecord, http.StatusOK)
+	elsewhere(demodata.HouseholdRecord, http.StatusOK)
 }

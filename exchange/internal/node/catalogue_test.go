@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/ledger"
 	"xinqiao/policy/catalogue"
 	"xinqiao/policy/rule"
@@ -56,7 +56,7 @@ func lines(t *testing.T, err error) (at []int) {
 
 func TestShippedCatalogue(t *testing.T) {
 	t.Parallel()
-	published, drafts, err := node.ReadCatalogue(writeCatalogue(t, shippedCatalogue(t)), "minzheng")
+	published, drafts, err := governance.ReadCatalogue(writeCatalogue(t, shippedCatalogue(t)), "minzheng")
 	if err != nil || len(published) != 2 || len(drafts) != 0 {
 		t.Fatalf("%d items, %d drafts, %v", len(published), len(drafts), err)
 	}
@@ -90,7 +90,7 @@ func TestCatalogueLines(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			text := strings.Replace(good, c.old, c.by, 1)
-			_, _, err := node.ReadCatalogue(writeCatalogue(t, text), "minzheng")
+			_, _, err := governance.ReadCatalogue(writeCatalogue(t, text), "minzheng")
 			got, want := lines(t, err), line(text, c.at)
 			if strings.HasPrefix(c.at, `"item"`) { // it begins above its comment
 				above, _, _ := strings.Cut(text, c.at)
@@ -102,11 +102,11 @@ func TestCatalogueLines(t *testing.T) {
 		})
 	}
 	twice := strings.Replace(good, "civil/mediation-file", "civil/marriage-record", 1)
-	if _, _, err := node.ReadCatalogue(writeCatalogue(t, twice), "minzheng"); !slices.Equal(lines(t, err), []int{line(twice, `"title": "人民调解档案"`) - 2}) {
+	if _, _, err := governance.ReadCatalogue(writeCatalogue(t, twice), "minzheng"); !slices.Equal(lines(t, err), []int{line(twice, `"title": "人民调解档案"`) - 2}) {
 		t.Errorf("an item twice: %v", err)
 	}
 	draft := strings.Replace(good, `"approval": "民函〔2026〕4号"`, `"draft": true`, 1)
-	published, drafts, err := node.ReadCatalogue(writeCatalogue(t, draft), "minzheng")
+	published, drafts, err := governance.ReadCatalogue(writeCatalogue(t, draft), "minzheng")
 	if err != nil || len(published) != 1 || len(drafts) != 1 {
 		t.Errorf("with a draft: %d and %d, %v", len(published), len(drafts), err)
 	}
@@ -116,20 +116,20 @@ func TestCatalogueLines(t *testing.T) {
 // never lowered by the next: a department that goes back to an old version gains nothing.
 func TestCatalogueReview(t *testing.T) {
 	t.Parallel()
-	entry := node.CatalogueEntry{CatalogueItem: demo.Catalogue(demo.Minzheng)[0]}
+	entry := governance.CatalogueEntry{CatalogueItem: demodata.Catalogue(demodata.Minzheng)[0]}
 	entry.Version = 1
 	old := catalogue.Objection{Item: entry.Item, Version: 3, Reason: "old", Article: "809-14"}
 	other := catalogue.Objection{Item: "civil/other", Version: 2, Reason: "other", Article: "809-14"}
-	s := node.Standing{Catalogue: &node.CatalogueStanding{Items: []node.CatalogueEntry{entry},
-		Reviews: []node.StandingReviews{{Department: demo.Minzheng, Version: 50, Objections: []catalogue.Objection{old, other}}, {Department: demo.Gongan}}}}
+	s := governance.Standing{Catalogue: &governance.CatalogueStanding{Items: []governance.CatalogueEntry{entry},
+		Reviews: []governance.StandingReviews{{Department: demodata.Minzheng, Version: 50, Objections: []catalogue.Objection{old, other}}, {Department: demodata.Gongan}}}}
 	signed := func(lifted []exchange.Item, objections ...catalogue.Objection) catalogue.Review {
 		t.Helper()
-		c, err := s.ReviewCatalogue(demo.Minzheng, lifted, objections...)
+		c, err := s.ReviewCatalogue(demodata.Minzheng, lifted, objections...)
 		if err != nil {
 			t.Fatal(err)
 		}
 		r, err := catalogue.DecodeReview(c.Content)
-		if err != nil || c.Replaces != 50 || c.Key != string(demo.Minzheng) || len(r.Seen) != 1 {
+		if err != nil || c.Replaces != 50 || c.Key != string(demodata.Minzheng) || len(r.Seen) != 1 {
 			t.Errorf("%+v, %v", c, err)
 		}
 		return r
@@ -149,9 +149,9 @@ func TestCatalogueReview(t *testing.T) {
 		t.Errorf("lifted: %+v", got)
 	}
 	for name, err := range map[string]error{
-		"no catalogue":    second(s.ReviewCatalogue(demo.Gongan, nil)),
-		"no such item":    second(s.ReviewCatalogue(demo.Minzheng, nil, other)),
-		"nothing to lift": second(s.ReviewCatalogue(demo.Minzheng, []exchange.Item{"civil/none"})),
+		"no catalogue":    second(s.ReviewCatalogue(demodata.Gongan, nil)),
+		"no such item":    second(s.ReviewCatalogue(demodata.Minzheng, nil, other)),
+		"nothing to lift": second(s.ReviewCatalogue(demodata.Minzheng, []exchange.Item{"civil/none"})),
 	} {
 		if !errors.Is(err, catalogue.ErrReview) {
 			t.Errorf("%s: %v", name, err)

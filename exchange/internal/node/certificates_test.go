@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/rejudge"
@@ -54,18 +55,18 @@ func (n *network) noCertificate(t *testing.T, to exchange.Dept, a exchange.Answe
 
 func responseCertificates(t *testing.T, n *network) {
 	ask := func(s exchange.Subject, number exchange.Case) exchange.Answer {
-		return n.ask(t, demo.Zhujian, question(s, number, n.consent(t, form(s, number, 1)).ID))
+		return n.ask(t, demodata.Zhujian, question(s, number, n.consent(t, form(s, number, 1)).ID))
 	}
 	married, single := ask(demo.Wife(), "ZJ-FILED-1"), ask(demo.Unmarried(), "ZJ-FILED-2")
-	page := n.certified(t, demo.Zhujian, married, demo.Wife().ID, demo.HusbandName, "ZJ-FILED-1",
-		"("+string(demo.StoryPurpose)+")", "from the time of the response", "No other use is permitted")
-	none := n.certified(t, demo.Zhujian, single, demo.Unmarried().ID, "The holder had no valid record")
+	page := n.certified(t, demodata.Zhujian, married, demo.Wife().ID, demo.HusbandName, "ZJ-FILED-1",
+		"("+string(demodata.StoryPurpose)+")", "from the time of the response", "No other use is permitted")
+	none := n.certified(t, demodata.Zhujian, single, demo.Unmarried().ID, "The holder had no valid record")
 
 	q := question(demo.Wife(), "ZJ-FILED-1", n.consent(t, form(demo.Wife(), "ZJ-FILED-1", 1)).ID)
 	q.Views = []exchange.View{{Field: "marital_status", Mode: exchange.Exists},
 		{Field: "spouse_name", Mode: exchange.Mask}}
-	masked := n.ask(t, demo.Zhujian, q)
-	n.certified(t, demo.Zhujian, masked, "Has a value", masked.Fields[1].Value+" (partly hidden)")
+	masked := n.ask(t, demodata.Zhujian, q)
+	n.certified(t, demodata.Zhujian, masked, "Has a value", masked.Fields[1].Value+" (partly hidden)")
 
 	f := forger{network: n, page: page, other: statementIn(t, none).Materials[0]}
 	t.Run("recorded", f.recorded)
@@ -74,14 +75,14 @@ func responseCertificates(t *testing.T, n *network) {
 }
 
 func (n *network) certificatesRefused(t *testing.T, a exchange.Answer) {
-	n.noCertificate(t, demo.Minzheng, a)
-	n.noCertificate(t, demo.Renshe, a)
+	n.noCertificate(t, demodata.Minzheng, a)
+	n.noCertificate(t, demodata.Renshe, a)
 	path := "/api/v1/exchanges/" + a.ID + "/certificate"
-	if status, body := n.Call(t, demo.Zhujian, "GET", path+"?lang=fr", "", nil); status != http.StatusBadRequest {
+	if status, body := n.Call(t, demodata.Zhujian, "GET", path+"?lang=fr", "", nil); status != http.StatusBadRequest {
 		t.Errorf("in French: %d %s", status, body)
 	}
-	denied := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-FILED-1", ""))
-	_, err := n.Clients[demo.Zhujian].In("en").ResponseCertificate(soon(t), denied.ID, "")
+	denied := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-FILED-1", ""))
+	_, err := n.Clients[demodata.Zhujian].In("en").ResponseCertificate(soon(t), denied.ID, "")
 	if !exchange.Is(err, exchange.NotFound) || !strings.Contains(exchange.AsError(err).Hint, "evidence") {
 		t.Errorf("a denial: %v", err)
 	}
@@ -111,14 +112,15 @@ type forger struct {
 // recorded checks that a search for the subject finds the download.
 func (f forger) recorded(t *testing.T) {
 	download := proofIn(t, f.page).Download
-	rows, _, err := f.Clients[demo.Zhujian].Search(soon(t), exchange.LedgerQuery{Kind: "view", Subject: demo.Wife().ID})
+	rows, _, err := f.Clients[demodata.Zhujian].Search(soon(t), exchange.LedgerQuery{Kind: "view",
+		Subject: demo.Wife().ID})
 	if err != nil || !slices.ContainsFunc(rows, func(r exchange.LedgerRow) bool { return r.Index == download }) {
 		t.Errorf("entry %d is not among the audited reads %+v: %v", download, rows, err)
 	}
 }
 
 func (f forger) sign(t *testing.T, domain string, body []byte) gm.Signature {
-	return got(got(node.SigningKey(f.Nodes[demo.Zhujian]))(t).Sign(domain, body))(t)
+	return got(got(node.SigningKey(f.Nodes[demodata.Zhujian]))(t).Sign(domain, body))(t)
 }
 
 // pageOf writes the page of a proof without checking signatures. If the proof contradicts itself, no page follows from
@@ -144,7 +146,7 @@ func (f forger) download(t *testing.T, at exchange.Dept, change func(*verify.Sta
 
 // response downloads a changed response, with the holder's old signature or with the requester's new one.
 func (f forger) response(t *testing.T, signAgain bool, change func(*grounds.Response)) []byte {
-	return f.download(t, demo.Zhujian, func(m *verify.StatedResponse) {
+	return f.download(t, demodata.Zhujian, func(m *verify.StatedResponse) {
 		var r grounds.Response
 		signed := got(grounds.ReadSigned(m.Response, &r))(t)
 		change(&r)
@@ -191,7 +193,8 @@ func (f forger) forgeries(t *testing.T) {
 		return bytes.Replace(f.page, []byte(old), []byte(replacement), 1)
 	}
 	value := func(r *grounds.Response) { r.Presentation.Disclosed[0].Value = "李四" }
-	genuine := e2etest.ProveCertificate(t, f.download(t, demo.Zhujian, func(*verify.StatedResponse) {}), f.trustFile())
+	genuine := e2etest.ProveCertificate(t, f.download(t, demodata.Zhujian, func(*verify.StatedResponse) {}),
+		f.trustFile())
 	asOf := genuine.Materials[0].AsOf.In(exchange.Zone())
 	unrecorded, statement := proofIn(t, f.page), statementIn(t, f.page)
 	statement.Omitted = 1
@@ -211,15 +214,15 @@ func (f forger) forgeries(t *testing.T) {
 		{"time, signed again", signature, f.response(t, true, func(r *grounds.Response) { r.AsOf -= 1000 })},
 		{"retention, signed again", signature, f.response(t, true, func(r *grounds.Response) { r.Retain = "P99Y" })},
 		{"recipient, signed again", binding,
-			f.response(t, true, func(r *grounds.Response) { r.Requester = demo.Renshe })},
+			f.response(t, true, func(r *grounds.Response) { r.Requester = demodata.Renshe })},
 		{"no record, signed again", binding, f.response(t, true, func(r *grounds.Response) {
 			r.Outcome, r.Presentation = exchange.NoRecord, nil
 		})},
 		{"another subject's response", binding,
-			f.download(t, demo.Zhujian, func(m *verify.StatedResponse) { m.Response = f.other.Response })},
+			f.download(t, demodata.Zhujian, func(m *verify.StatedResponse) { m.Response = f.other.Response })},
 		{"subject, signed again", "bodies/", f.request(t, demo.Elder())},
 		{"another recipient's download", "not a permitted access",
-			f.download(t, demo.Minzheng, func(*verify.StatedResponse) {})},
+			f.download(t, demodata.Minzheng, func(*verify.StatedResponse) {})},
 		{"statement without its download", "not those whose download", f.pageOf(unrecorded)},
 	} {
 		t.Run(c.name, func(t *testing.T) { f.wantRefused(t, c.file, c.detail) })

@@ -7,7 +7,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
@@ -18,21 +19,21 @@ import (
 func TestTLS13Network(t *testing.T) {
 	t.Parallel()
 	n := found(t)
-	n.Configure = func(c *node.Config) { c.Channel = "tls13" }
+	n.Configure = func(c *host.Config) { c.Channel = "tls13" }
 	n.Start(t, n.All()...)
 	n.Ready(t)
 	c := n.consent(t, form(demo.Wife(), "ZJ-TLS-1", 5))
-	a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-TLS-1", c.ID))
+	a := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-TLS-1", c.ID))
 	if a.Outcome != exchange.Allowed {
 		t.Fatalf("%s for %v", a.Outcome, a.Reasons)
 	}
 	n.proves(t, a)
-	n.rotate(t, demo.Minzheng)
-	n.renew(t, demo.Minzheng, false)
-	if a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-TLS-1", c.ID)); a.Outcome != exchange.Allowed {
+	n.rotate(t, demodata.Minzheng)
+	n.renew(t, demodata.Minzheng, false)
+	if a := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-TLS-1", c.ID)); a.Outcome != exchange.Allowed {
 		t.Errorf("after the renewal: %s for %v", a.Outcome, a.Reasons)
 	}
-	n.banish(t, demo.Weijian)
+	n.banish(t, demodata.Weijian)
 	wait.Until(t, "the others cut the channels of a department whose certificate was withdrawn", func() bool {
 		return bytes.Contains(n.Log.Bytes(), []byte("channel cut"))
 	})
@@ -64,12 +65,12 @@ func (n *network) banish(t *testing.T, dept exchange.Dept) {
 func TestMixedChannels(t *testing.T) {
 	t.Parallel()
 	n := foundGMTLS(t)
-	n.Configure = func(c *node.Config) {
-		if c.Department == demo.Weijian {
+	n.Configure = func(c *host.Config) {
+		if c.Department == demodata.Weijian {
 			c.Channel = "tls13"
 		}
 	}
-	n.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Weijian)
+	n.Start(t, demodata.Gongan, demodata.Minzheng, demodata.Zhujian, demodata.Renshe, demodata.Weijian)
 	says := func(odd bool, what string) func() bool {
 		return func() bool {
 			for line := range bytes.Lines(n.Log.Bytes()) {
@@ -81,18 +82,18 @@ func TestMixedChannels(t *testing.T) {
 		}
 	}
 	const theirs, its = "the peer speaks TLS and this node GM TLS", "the peer speaks GM TLS and this node TLS 1.3"
-	for _, dept := range []exchange.Dept{demo.Gongan, demo.Minzheng, demo.Zhujian} {
+	for _, dept := range []exchange.Dept{demodata.Gongan, demodata.Minzheng, demodata.Zhujian} {
 		if err := n.Nodes[dept].WaitReady(soon(t)); err != nil {
 			t.Fatalf("%s does not become ready: %v", dept, err)
 		}
 	}
 	wait.Until(t, "the odd node's log says why", says(true, its))
 	wait.Until(t, "the others' logs say why", says(false, theirs))
-	if n.Nodes[demo.Weijian].Ready() {
+	if n.Nodes[demodata.Weijian].Ready() {
 		t.Error("a node without a channel is ready")
 	}
 	c := n.consent(t, form(demo.Wife(), "ZJ-MIXED-1", 5))
-	if a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-MIXED-1", c.ID)); a.Outcome != exchange.Allowed {
+	if a := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-MIXED-1", c.ID)); a.Outcome != exchange.Allowed {
 		t.Errorf("%s for %v", a.Outcome, a.Reasons)
 	}
 }

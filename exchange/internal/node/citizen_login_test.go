@@ -11,16 +11,18 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 )
 
 func (c *centre) giveOfficersKeys(t *testing.T) {
 	c.officers = map[exchange.Operator]*gm.PrivateKey{}
-	for _, o := range c.Config(t, demo.Renshe).Operators[:2] {
+	for _, o := range c.Config(t, demodata.Renshe).Operators[:2] {
 		c.officers[o.ID] = got(gm.GenerateKey(rand.Reader))(t)
 	}
-	for _, dept := range []exchange.Dept{demo.Renshe, demo.Shuiwu, demo.Gongan} {
+	for _, dept := range []exchange.Dept{demodata.Renshe, demodata.Shuiwu, demodata.Gongan} {
 		c.enrolOfficers(t, dept)
 	}
 }
@@ -31,7 +33,7 @@ func (c *centre) enrolOfficers(t *testing.T, dept exchange.Dept) {
 		config.Operators[i].Key = filepath.Join(t.TempDir(), "key.pem")
 		got(0, os.WriteFile(config.Operators[i].Key, gm.MarshalPublicPEM(c.officers[o.ID].Public()), 0o600))(t)
 	}
-	got(0, c.Site(dept).SignRoster(config.Operators, got(node.FoundingStanding(config.Genesis))(t),
+	got(0, c.Site(dept).SignRoster(config.Operators, got(governance.FoundingStanding(config.Genesis))(t),
 		c.Now()))(t)
 }
 
@@ -92,7 +94,7 @@ func (c *centre) membersCheck(t *testing.T) {
 	who := got(c.logins.Login(t.Context(), c.atCounter(t, "op-0417", "op-0502")))(t)
 	forged := who
 	forged.Proof = bytes.Replace(who.Proof, []byte(demo.Wife().ID), []byte(demo.Husband().ID), 1)
-	_, other, _ := node.CitizenServices(c.Nodes[demo.Zhujian])
+	_, other, _ := node.CitizenServices(c.Nodes[demodata.Zhujian])
 	for name, call := range map[string]struct {
 		network citizen.Network
 		who     citizen.Login
@@ -103,13 +105,13 @@ func (c *centre) membersCheck(t *testing.T) {
 		"not the centre":         {other, who, exchange.Denied},
 		"a valid proof":          {c.network, who, exchange.Invalid}, // it gets as far as the missing scope
 	} {
-		_, err := call.network.Call(t.Context(), demo.Gongan, call.who, "accesses", nil)
+		_, err := call.network.Call(t.Context(), demodata.Gongan, call.who, "accesses", nil)
 		if !exchange.Is(err, call.want) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	c.Sync(t, demo.Gongan)
-	rows, _, err := c.Clients[demo.Gongan].Search(t.Context(),
+	c.Sync(t, demodata.Gongan)
+	rows, _, err := c.Clients[demodata.Gongan].Search(t.Context(),
 		exchange.LedgerQuery{Subject: demo.Wife().ID, Kind: "view"})
 	if err != nil || len(rows) == 0 || rows[0].Viewing.For["officers"] != "op-0417, op-0502" ||
 		rows[0].Viewing.By != "portal:renshe" {
@@ -123,7 +125,7 @@ func (c *centre) expiry(t *testing.T) {
 	if _, err := c.logins.Login(t.Context(), late); !exchange.Is(err, exchange.Unauthenticated) {
 		t.Errorf("an expired challenge: %v", err)
 	}
-	_, err := c.network.Call(t.Context(), demo.Gongan, who, "accesses", nil)
+	_, err := c.network.Call(t.Context(), demodata.Gongan, who, "accesses", nil)
 	if !exchange.Is(err, exchange.Unauthenticated) {
 		t.Errorf("an expired login at a member: %v", err)
 	}

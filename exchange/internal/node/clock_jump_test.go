@@ -9,7 +9,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -19,8 +20,8 @@ func TestClockThatJumpsAloneDeletesNothing(t *testing.T) {
 	const jump = 40 * 24 * time.Hour // a denial is kept for 14 days after its legal basis
 	n := &network{nodetest.New(t)}
 	var ahead atomic.Int64
-	n.Tune = func(dept exchange.Dept, o *node.Options) {
-		if dept == demo.Zhujian {
+	n.Tune = func(dept exchange.Dept, o *host.Options) {
+		if dept == demodata.Zhujian {
 			o.Clock = func() time.Time { return n.Now().Add(time.Duration(ahead.Load())) }
 		}
 	}
@@ -28,9 +29,9 @@ func TestClockThatJumpsAloneDeletesNothing(t *testing.T) {
 	n.Ready(t)
 	q := question(demo.Wife(), "ZJ-CLOCK", n.consent(t, form(demo.Wife(), "ZJ-CLOCK", 1)).ID)
 	q.Operator = reviewer
-	denial := n.ask(t, demo.Zhujian, q)
+	denial := n.ask(t, demodata.Zhujian, q)
 	isKept := func() bool {
-		_, err := n.Clients[demo.Zhujian].Answer(soon(t), denial.ID)
+		_, err := n.Clients[demodata.Zhujian].Answer(soon(t), denial.ID)
 		return !exchange.Is(err, exchange.NotFound)
 	}
 

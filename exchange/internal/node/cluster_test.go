@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
@@ -57,7 +58,7 @@ func (n *network) ask(t *testing.T, from exchange.Dept, q exchange.Question) exc
 
 func (n *network) consent(t *testing.T, f exchange.ConsentForm) exchange.AuthorityInfo {
 	t.Helper()
-	info, err := n.Clients[demo.Zhujian].Register(soon(t), client.NewKey(), f)
+	info, err := n.Clients[demodata.Zhujian].Register(soon(t), client.NewKey(), f)
 	if err != nil {
 		t.Fatalf("register a consent: %v", err)
 	}
@@ -141,16 +142,16 @@ const (
 // form is a consent for two fields of the marriage record, given at a window. It ends by the real clock, so that it is
 // valid on the workday clock too.
 func form(subject exchange.Subject, number exchange.Case, reads uint32) exchange.ConsentForm {
-	return exchange.ConsentForm{Covered: exchange.Covered{Provider: demo.Minzheng, Subject: subject, Matter: demo.StoryMatter, Case: number,
-		Purposes: []exchange.Purpose{demo.StoryPurpose}, NotAfter: time.Now().Add(72 * time.Hour), MaxReads: reads,
-		Views: []exchange.ItemView{{Item: demo.MarriageRecord, View: value("marital_status")}, {Item: demo.MarriageRecord, View: value("spouse_name")}}},
+	return exchange.ConsentForm{Covered: exchange.Covered{Provider: demodata.Minzheng, Subject: subject, Matter: demo.StoryMatter, Case: number,
+		Purposes: []exchange.Purpose{demodata.StoryPurpose}, NotAfter: time.Now().Add(72 * time.Hour), MaxReads: reads,
+		Views: []exchange.ItemView{{Item: demodata.MarriageRecord, View: value("marital_status")}, {Item: demodata.MarriageRecord, View: value("spouse_name")}}},
 		Channel:  "window",
 		Notice:   demo.Told(),
 		Evidence: demo.NewScan(), Officers: []exchange.Operator{handler, reviewer}}
 }
 
 func question(subject exchange.Subject, number exchange.Case, authority string) exchange.Question {
-	return exchange.Question{Holder: demo.Minzheng, Item: demo.MarriageRecord, Subject: subject, Purpose: demo.StoryPurpose,
+	return exchange.Question{Holder: demodata.Minzheng, Item: demodata.MarriageRecord, Subject: subject, Purpose: demodata.StoryPurpose,
 		Matter: demo.StoryMatter, Case: number, Operator: handler, Authority: authority,
 		Views: []exchange.View{value("marital_status"), value("spouse_name")}}
 }

@@ -14,8 +14,10 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/supply/source"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger/store"
@@ -26,11 +28,11 @@ import (
 func TestShippedConfig(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join("..", "..", "..", "deploy", "config", "node.yaml")
-	cfg, err := node.Load(path)
+	cfg, err := host.Load(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if cfg.Department != demo.Minzheng || cfg.Population != exchange.Real || len(cfg.Systems) != 1 || len(cfg.Operators) != 3 {
+	if cfg.Department != demodata.Minzheng || cfg.Population != exchange.Real || len(cfg.Systems) != 1 || len(cfg.Operators) != 3 {
 		t.Errorf("the example reads as %+v", cfg)
 	}
 	if cfg.Genesis != filepath.Join(filepath.Dir(path), "genesis.json") || !filepath.IsAbs(cfg.Data) {
@@ -52,10 +54,10 @@ func TestFilesFromWindows(t *testing.T) {
 		}
 		return path
 	}
-	if cfg, err := node.Load(saved(string(text))); err != nil || cfg.Department != demo.Minzheng {
+	if cfg, err := host.Load(saved(string(text))); err != nil || cfg.Department != demodata.Minzheng {
 		t.Errorf("the configuration: %v", err)
 	}
-	if published, _, err := node.ReadCatalogue(saved(shippedCatalogue(t)), demo.Minzheng); err != nil || len(published) == 0 {
+	if published, _, err := governance.ReadCatalogue(saved(shippedCatalogue(t)), demodata.Minzheng); err != nil || len(published) == 0 {
 		t.Errorf("the catalogue: %v", err)
 	}
 }
@@ -78,7 +80,7 @@ func TestSystemKeys(t *testing.T) {
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	cfg, err := node.Load(path)
+	cfg, err := host.Load(path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -139,7 +141,7 @@ func TestStrictConfig(t *testing.T) {
 			if err := os.WriteFile(path, []byte(strings.Replace(string(example), c.old, c.instead, 1)), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			cfg, err := node.Load(path)
+			cfg, err := host.Load(path)
 			if err == nil {
 				t.Fatalf("it loads as %+v", cfg)
 			}
@@ -148,7 +150,7 @@ func TestStrictConfig(t *testing.T) {
 			}
 		})
 	}
-	if _, err := node.Load(filepath.Join(t.TempDir(), "none.yaml")); !errors.Is(err, os.ErrNotExist) {
+	if _, err := host.Load(filepath.Join(t.TempDir(), "none.yaml")); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("no file: %v", err)
 	}
 }
@@ -163,59 +165,62 @@ func TestStartRefuses(t *testing.T) {
 		t.Fatal(err)
 	}
 	open := filepath.Join(t.TempDir(), "keys.xq")
-	if b, err := os.ReadFile(in(demo.Gongan, "keys.xq")); err != nil || os.WriteFile(open, b, 0o600) != nil || os.Chmod(open, 0o644) != nil {
+	if b, err := os.ReadFile(in(demodata.Gongan, "keys.xq")); err != nil || os.WriteFile(open, b, 0o600) != nil || os.Chmod(open, 0o644) != nil {
 		t.Fatal(err)
 	}
 	empty, link := t.TempDir(), filepath.Join(t.TempDir(), "link")
-	if err := os.Symlink(in(demo.Gongan, "keys.xq"), link); err != nil {
+	if err := os.Symlink(in(demodata.Gongan, "keys.xq"), link); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct {
 		name   string
-		change func(*node.Config)
+		change func(*host.Config)
 		step   string // where it is refused
 		is     error
 	}{
-		{"passphrase", func(c *node.Config) { c.PassphraseFile = wrong }, "identity", keyring.ErrPassphrase},
-		{"no passphrase file", func(c *node.Config) { c.PassphraseFile = filepath.Join(empty, "none") }, "identity", os.ErrNotExist},
-		{"keyring that others can read", func(c *node.Config) { c.Keyring = open }, "identity", keyring.ErrPermissions},
-		{"no keyring agent", func(c *node.Config) { c.Keyring = "unix:" + filepath.Join(empty, "agent.sock") }, "identity", keyring.ErrUnavailable},
-		{"keyring that is a link", func(c *node.Config) { c.Keyring = link }, "identity", keyring.ErrNotFile},
-		{"another's certificates", func(c *node.Config) {
-			c.SignCert, c.EncCert = in(demo.Minzheng, "sign.pem"), in(demo.Minzheng, "enc.pem")
+		{"passphrase", func(c *host.Config) { c.PassphraseFile = wrong }, "identity", keyring.ErrPassphrase},
+		{"no passphrase file", func(c *host.Config) { c.PassphraseFile = filepath.Join(empty, "none") }, "identity", os.ErrNotExist},
+		{"keyring that others can read", func(c *host.Config) { c.Keyring = open }, "identity", keyring.ErrPermissions},
+		{"no keyring agent", func(c *host.Config) { c.Keyring = "unix:" + filepath.Join(empty, "agent.sock") }, "identity", keyring.ErrUnavailable},
+		{"keyring that is a link", func(c *host.Config) { c.Keyring = link }, "identity", keyring.ErrNotFile},
+		{"another's certificates", func(c *host.Config) {
+			c.SignCert, c.EncCert = in(demodata.Minzheng, "sign.pem"), in(demodata.Minzheng, "enc.pem")
 		}, "identity", nil},
-		{"another's keyring", func(c *node.Config) {
-			c.Keyring, c.PassphraseFile = in(demo.Minzheng, "keys.xq"), in(demo.Minzheng, "passphrase")
+		{"another's keyring", func(c *host.Config) {
+			c.Keyring, c.PassphraseFile = in(demodata.Minzheng, "keys.xq"), in(demodata.Minzheng, "passphrase")
 		}, "identity", nil},
-		{"another department's name", func(c *node.Config) { c.Department = demo.Minzheng }, "identity", nil},
-		{"certificates the wrong way round", func(c *node.Config) { c.SignCert, c.EncCert = c.EncCert, c.SignCert }, "identity", nil},
-		{"foreign genesis", func(c *node.Config) { c.Genesis = filepath.Join(other.Dir, "genesis.json") }, "identity", nil},
-		{"web key of another", func(c *node.Config) { c.Web.Key = in(demo.Minzheng, "web.key") }, "identity", nil},
-		{"unknown engine", func(c *node.Config) { c.Engine = "openssl" }, "identity", nil},
-		{"no rules", func(c *node.Config) { c.Rules = empty }, "run", nil},
-		{"another's catalogue", func(c *node.Config) { c.Catalogue = in(demo.Minzheng, "catalogue.json") }, "exchange", nil},
-		{"no database URL", func(c *node.Config) {
-			c.Sources = ownDatabase(filepath.Join(empty, "none"), demo.HouseholdRecord)
+		{"another department's name", func(c *host.Config) { c.Department = demodata.Minzheng }, "identity", nil},
+		{"certificates the wrong way round", func(c *host.Config) { c.SignCert, c.EncCert = c.EncCert, c.SignCert }, "identity", nil},
+		{"foreign genesis", func(c *host.Config) { c.Genesis = filepath.Join(other.Dir, "genesis.json") }, "identity", nil},
+		{"web key of another", func(c *host.Config) { c.Web.Key = in(demodata.Minzheng, "web.key") }, "identity", nil},
+		{"unknown engine", func(c *host.Config) { c.Engine = "openssl" }, "identity", nil},
+		{"no rules", func(c *host.Config) { c.Rules = empty }, "run", nil},
+		{"another's catalogue", func(c *host.Config) { c.Catalogue = in(demodata.Minzheng, "catalogue.json") }, "exchange", nil},
+		{"no database URL", func(c *host.Config) {
+			c.Sources = ownDatabase(filepath.Join(empty, "none"), demodata.HouseholdRecord)
 		}, "exchange", os.ErrNotExist},
-		{"a query for nothing", func(c *node.Config) { c.Sources = ownDatabase(in(demo.Gongan, "token"), "none/such") },
+		{"a query for nothing", func(c *host.Config) {
+			c.Sources = ownDatabase(in(demodata.Gongan, "token"),
+				"none/such")
+		},
 			"exchange", source.ErrMapping},
-		{"token in clear", func(c *node.Config) { c.Systems[0].Token = "letmein" }, "services", nil},
-		{"no key file", func(c *node.Config) { c.Systems[0].Key = filepath.Join(empty, "none") },
+		{"token in clear", func(c *host.Config) { c.Systems[0].Token = "letmein" }, "services", nil},
+		{"no key file", func(c *host.Config) { c.Systems[0].Key = filepath.Join(empty, "none") },
 			"services", os.ErrNotExist},
-		{"a system with another curve", func(c *node.Config) { c.Systems[0].Key = in(demo.Gongan, "web.pem") },
+		{"a system with another curve", func(c *host.Config) { c.Systems[0].Key = in(demodata.Gongan, "web.pem") },
 			"services", gm.ErrKeyFile},
-		{"a system without a key that must sign", func(c *node.Config) { c.Systems[0].Signed = true }, "web", nil},
-		{"a moment for ever", func(c *node.Config) { c.Systems[0].Expires = "never" }, "services", nil},
-		{"web port in use", func(c *node.Config) { c.Listen.Web = listenOn(t) }, "web", syscall.EADDRINUSE},
-		{"peer port in use", func(c *node.Config) { c.Listen.Peer = listenOn(t) }, "channels", syscall.EADDRINUSE},
-		{"raft port in use", func(c *node.Config) { c.Listen.Raft = listenOn(t) }, "channels", syscall.EADDRINUSE},
-		{"data under a file", func(c *node.Config) { c.Data = filepath.Join(wrong, "data") }, "store", syscall.ENOTDIR},
+		{"a system without a key that must sign", func(c *host.Config) { c.Systems[0].Signed = true }, "web", nil},
+		{"a moment for ever", func(c *host.Config) { c.Systems[0].Expires = "never" }, "services", nil},
+		{"web port in use", func(c *host.Config) { c.Listen.Web = listenOn(t) }, "web", syscall.EADDRINUSE},
+		{"peer port in use", func(c *host.Config) { c.Listen.Peer = listenOn(t) }, "channels", syscall.EADDRINUSE},
+		{"raft port in use", func(c *host.Config) { c.Listen.Raft = listenOn(t) }, "channels", syscall.EADDRINUSE},
+		{"data under a file", func(c *host.Config) { c.Data = filepath.Join(wrong, "data") }, "store", syscall.ENOTDIR},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			cfg := n.Config(t, demo.Gongan)
+			cfg := n.Config(t, demodata.Gongan)
 			c.change(&cfg)
 			before := runtime.NumGoroutine()
-			running, err := node.Start(t.Context(), cfg, n.Options(demo.Gongan))
+			running, err := node.Start(t.Context(), cfg, n.Options(demodata.Gongan))
 			if err == nil {
 				t.Fatalf("it starts; stop: %v", running.Stop(t.Context()))
 			}
@@ -223,35 +228,39 @@ func TestStartRefuses(t *testing.T) {
 				t.Errorf("%v", err)
 			}
 			n.gone(t, before)
-			n.free(t, demo.Gongan)
+			n.free(t, demodata.Gongan)
 		})
 	}
 	n.Start(t, n.All()...) // set up rightly it starts, after all that
 	n.Ready(t)
 	t.Run("twice", func(t *testing.T) {
-		cfg := n.Config(t, demo.Gongan)
-		cfg.Listen = node.Listen{Raft: "127.0.0.1:0", Peer: "127.0.0.1:0", Web: "127.0.0.1:0"}
-		if _, err := node.Start(t.Context(), cfg, n.Options(demo.Gongan)); !errors.Is(err, store.ErrLocked) {
+		cfg := n.Config(t, demodata.Gongan)
+		cfg.Listen = host.Listen{Raft: "127.0.0.1:0", Peer: "127.0.0.1:0", Web: "127.0.0.1:0"}
+		if _, err := node.Start(t.Context(), cfg, n.Options(demodata.Gongan)); !errors.Is(err, store.ErrLocked) {
 			t.Errorf("a second process on one data directory: %v", err)
 		}
-		if !n.Nodes[demo.Gongan].Ready() {
+		if !n.Nodes[demodata.Gongan].Ready() {
 			t.Error("the first one has suffered")
 		}
 	})
 	n.Stop(t, n.All()...)
-	for name, change := range map[string]func(*node.Config){
-		"another founding's data":    func(c *node.Config) { c.Data = n.Config(t, demo.Gongan).Data },
-		"refounded by the authority": func(c *node.Config) { *c = n.Config(t, demo.Gongan); c.Genesis = n.refound(t) },
+	for name, change := range map[string]func(*host.Config){
+		"another founding's data": func(c *host.Config) { c.Data = n.Config(t, demodata.Gongan).Data },
+		"refounded by the authority": func(c *host.Config) {
+			*c = n.Config(t,
+				demodata.Gongan)
+			c.Genesis = n.refound(t)
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			cfg := other.Config(t, demo.Gongan)
+			cfg := other.Config(t, demodata.Gongan)
 			change(&cfg)
 			before := runtime.NumGoroutine()
-			running, err := node.Start(t.Context(), cfg, n.Options(demo.Gongan))
+			running, err := node.Start(t.Context(), cfg, n.Options(demodata.Gongan))
 			if err == nil {
 				t.Fatalf("it starts on another ledger's data; stop: %v", running.Stop(t.Context()))
 			}
-			if !errors.Is(err, node.ErrForeignData) {
+			if !errors.Is(err, host.ErrForeignData) {
 				t.Errorf("%v", err)
 			}
 			n.gone(t, before)

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
@@ -29,24 +30,24 @@ func BenchmarkConsole(b *testing.B) {
 	var last exchange.Answer
 	for i := range 50 {
 		number := exchange.Case(fmt.Sprint("ZJ-", i))
-		consent, err := c.Clients[demo.Zhujian].Register(b.Context(), fmt.Sprint("bench-consent-", i),
+		consent, err := c.Clients[demodata.Zhujian].Register(b.Context(), fmt.Sprint("bench-consent-", i),
 			form(demo.Wife(), number, 1))
 		if err != nil {
 			b.Fatal(err)
 		}
-		last, err = c.Clients[demo.Zhujian].Ask(b.Context(), fmt.Sprint("bench-ask-", i),
+		last, err = c.Clients[demodata.Zhujian].Ask(b.Context(), fmt.Sprint("bench-ask-", i),
 			question(demo.Wife(), number, consent.ID))
 		if err != nil {
 			b.Fatal(err)
 		}
 	}
-	c.Sync(b, demo.Zhujian)
+	c.Sync(b, demodata.Zhujian)
 	var flags api.FlagPage
 	wait.Until(b, "50 cases about one person are flagged", func() bool {
-		flags, _ = c.Clients[demo.Zhujian].Flags(b.Context(), exchange.FlagQuery{})
+		flags, _ = c.Clients[demodata.Zhujian].Flags(b.Context(), exchange.FlagQuery{})
 		return len(flags.Flags) > 0
 	})
-	x := node.SearchIndex(c.Nodes[demo.Zhujian])
+	x := node.SearchIndex(c.Nodes[demodata.Zhujian])
 	addAccesses(x, 1_000_000)
 	start := time.Now()
 	for range 10 {
@@ -86,15 +87,17 @@ func BenchmarkConsole(b *testing.B) {
 
 // addAccesses adds accesses by 2,000 operators about 300,000 subjects, three to a case. One in ten is denied.
 func addAccesses(x *index.Index, n int) {
-	holders := []exchange.Dept{demo.Gongan, demo.Minzheng, demo.Renshe, demo.Shuiwu, demo.Weijian}
+	holders := []exchange.Dept{demodata.Gongan, demodata.Minzheng, demodata.Renshe, demodata.Shuiwu, demodata.Weijian}
 	first, now := x.Next(), time.Now()
 	for i := range n {
 		row := exchange.LedgerRow{Index: first + uint64(i), Entry: fmt.Sprintf("%032x", i+1), Kind: "access",
 			Result: "committed",
-			Time:   now, Author: holders[i%5], Holder: holders[i%5], Requester: demo.Zhujian, Outcome: exchange.Allowed}
+			Time:   now, Author: holders[i%5], Holder: holders[i%5], Requester: demodata.Zhujian,
+			Outcome: exchange.Allowed}
 		d := index.Detail{Subject: fmt.Sprint(i / 3 * 7919 % 300_000), Item: exchange.Item(fmt.Sprint("civil/item-",
 			i%37)),
-			Purpose: demo.StoryPurpose, Case: exchange.Case(fmt.Sprint("C-", i/3)), Authority: fmt.Sprintf("%032x", i),
+			Purpose: demodata.StoryPurpose, Case: exchange.Case(fmt.Sprint("C-", i/3)), Authority: fmt.Sprintf("%032x",
+				i),
 			Operator: exchange.Operator(fmt.Sprint("op-", i/3%2000))}
 		if i%10 == 1 {
 			row.Outcome, d.Reasons = exchange.Refused, []exchange.Reason{{Code: exchange.DenyPurpose}}
@@ -108,7 +111,7 @@ func addAccesses(x *index.Index, n int) {
 // returns the address at which it arrives.
 func openConsole(b *testing.B, c *nodetest.Cluster, role exchange.AdminRole) func(*testing.B, string,
 	url.Values) string {
-	link, err := c.Site(demo.Zhujian).LogIn(b.Context(), c.HTTP, role)
+	link, err := c.Site(demodata.Zhujian).LogIn(b.Context(), c.HTTP, role)
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -116,7 +119,7 @@ func openConsole(b *testing.B, c *nodetest.Cluster, role exchange.AdminRole) fun
 }
 
 func enterConsole(b *testing.B, c *nodetest.Cluster, link string) func(*testing.B, string, url.Values) string {
-	site := c.Site(demo.Zhujian)
+	site := c.Site(demodata.Zhujian)
 	jar, _ := cookiejar.New(nil)
 	client := &http.Client{Transport: c.HTTP.Transport, Jar: jar}
 	request := func(b *testing.B, address string, form url.Values) string {

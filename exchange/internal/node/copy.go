@@ -44,11 +44,11 @@ func CheckCopyAlone(root, holder []byte, c admin.CopyAct) (a exchange.Annotation
 	}
 	for _, e := range []gm.Engine{gm.Emmansun(), gm.Tjfoc()} {
 		if a, err = broker.OpenAnnotation(e, id.Key, c.Signed); err != nil {
-			return a, fmt.Errorf("the annotation is not signed with the key in %s: %w", AnnotationHolder, err)
+			return a, fmt.Errorf("the annotation is not signed with the key in %s: %w", broker.AnnotationHolder, err)
 		}
 	}
 	if id, err = cert.Verify(trusted, chain, a.Made); err != nil {
-		return a, fmt.Errorf("%s is not a certificate of this exchange: %w", AnnotationHolder, err)
+		return a, fmt.Errorf("%s is not a certificate of this exchange: %w", broker.AnnotationHolder, err)
 	}
 	if id.Usage != cert.Signing || id.Dept != string(a.Holder) || a.File != c.File {
 		return a, errors.New("the annotation belongs to another file, or its signer is not the holder")

@@ -7,6 +7,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -19,10 +20,10 @@ func corrections(t *testing.T, n *network) {
 	}
 	form, subsidy := people.Subsidy(7)
 	housing := subsidy
-	housing.Purpose, housing.Matter, housing.Case = demo.StoryPurpose, demo.StoryMatter, "ZJ-INCOME"
+	housing.Purpose, housing.Matter, housing.Case = demodata.StoryPurpose, demo.StoryMatter, "ZJ-INCOME"
 	housing.Views = []exchange.View{value("year"), subsidy.Views[0]}
 	asked := map[exchange.Dept]exchange.Answer{}
-	for dept, q := range map[exchange.Dept]exchange.Question{demo.Renshe: subsidy, demo.Zhujian: housing} {
+	for dept, q := range map[exchange.Dept]exchange.Question{demodata.Renshe: subsidy, demodata.Zhujian: housing} {
 		f := form
 		f.Case, f.Matter, f.Purposes, f.Views = q.Case, q.Matter, []exchange.Purpose{q.Purpose}, nil
 		for _, v := range q.Views {
@@ -37,11 +38,11 @@ func corrections(t *testing.T, n *network) {
 			t.Fatalf("%s: %+v", dept, asked[dept].Reasons)
 		}
 	}
-	wrong := exchange.CorrectionForm{Exchange: asked[demo.Renshe].ID, Field: "taxable_income", Value: "58000.00", Evidence: []string{strings.Repeat("a5", 32)}, Wish: "更正为汇算清缴后的数额"}
-	if _, err := n.Clients[demo.Zhujian].FileCorrection(soon(t), wrong); !exchange.Is(err, exchange.NotFound) {
+	wrong := exchange.CorrectionForm{Exchange: asked[demodata.Renshe].ID, Field: "taxable_income", Value: "58000.00", Evidence: []string{strings.Repeat("a5", 32)}, Wish: "更正为汇算清缴后的数额"}
+	if _, err := n.Clients[demodata.Zhujian].FileCorrection(soon(t), wrong); !exchange.Is(err, exchange.NotFound) {
 		t.Errorf("filed about another department's exchange: %v", err)
 	}
-	filed, err := n.Clients[demo.Renshe].FileCorrection(soon(t), wrong)
+	filed, err := n.Clients[demodata.Renshe].FileCorrection(soon(t), wrong)
 	if err != nil || filed.State != exchange.CorrectionAsked || filed.Due.Before(filed.Filed) {
 		t.Fatalf("%+v: %v", filed, err)
 	}
@@ -59,10 +60,10 @@ func corrections(t *testing.T, n *network) {
 		return c, false
 	}
 	wait.Until(t, "the holder reads what is wrong", func() bool {
-		c, found := find(demo.Shuiwu, func(c exchange.Correction) bool { return c.ID == filed.ID })
-		return found && c.Value == wrong.Value && c.Wish == wrong.Wish && c.Subject != nil && *c.Subject == subsidy.Subject && c.Access == asked[demo.Renshe].Receipt.Index
+		c, found := find(demodata.Shuiwu, func(c exchange.Correction) bool { return c.ID == filed.ID })
+		return found && c.Value == wrong.Value && c.Wish == wrong.Wish && c.Subject != nil && *c.Subject == subsidy.Subject && c.Access == asked[demodata.Renshe].Receipt.Index
 	})
-	if _, err := n.Clients[demo.Shuiwu].AnswerCorrection(soon(t), filed.ID, exchange.CorrectionRuling{State: exchange.CorrectionDone}); err != nil {
+	if _, err := n.Clients[demodata.Shuiwu].AnswerCorrection(soon(t), filed.ID, exchange.CorrectionRuling{State: exchange.CorrectionDone}); err != nil {
 		t.Fatal(err)
 	}
 	for dept, a := range asked {
@@ -72,18 +73,18 @@ func corrections(t *testing.T, n *network) {
 		})
 		n.certified(t, dept, a, "The holder has since corrected this material.")
 	}
-	if c, _ := find(demo.Zhujian, func(c exchange.Correction) bool { return c.Exchange == asked[demo.Zhujian].ID }); c.ID == filed.ID || c.Value != "" || !c.Filed.IsZero() {
+	if c, _ := find(demodata.Zhujian, func(c exchange.Correction) bool { return c.Exchange == asked[demodata.Zhujian].ID }); c.ID == filed.ID || c.Value != "" || !c.Filed.IsZero() {
 		t.Errorf("住建 learns who has asked, or the value: %+v", c)
 	}
 	wait.Until(t, "the holder knows that everybody has heard it", func() bool {
-		c, _ := find(demo.Shuiwu, func(c exchange.Correction) bool { return c.ID == filed.ID })
+		c, _ := find(demodata.Shuiwu, func(c exchange.Correction) bool { return c.ID == filed.ID })
 		return c.Others == 1 && c.Untold == 0
 	})
 	wait.Until(t, "it reaches a department without a part in it", func() bool {
-		all, _ := n.Nodes[demo.Gongan].Corrections(soon(t))
+		all, _ := n.Nodes[demodata.Gongan].Service().Corrections(soon(t))
 		return len(all) > 0 && all[0].State == exchange.CorrectionDone
 	})
-	all, err := n.Nodes[demo.Gongan].Corrections(soon(t))
+	all, err := n.Nodes[demodata.Gongan].Service().Corrections(soon(t))
 	if err != nil || len(all) != 1 || all[0].State != exchange.CorrectionDone || all[0].Access != 0 || all[0].Field != "" {
 		t.Errorf("a department without a part in it sees %+v, %v", all, err)
 	}

@@ -13,13 +13,14 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // changeBaseline publishes the demo's baseline with replacements.
 func (r reorganisation) changeBaseline(t *testing.T, replace ...string) {
 	t.Helper()
 	text := strings.NewReplacer(replace...).Replace(string(got(os.ReadFile("../demo/rules/baseline.yaml"))(t)))
-	s := r.standing(t, demo.Renshe, admin.StandingQuery{Rules: true})
+	s := r.standing(t, demodata.Renshe, admin.StandingQuery{Rules: true})
 	r.order(t, s, got(s.NewBaseline([]byte(text)))(t))
 }
 
@@ -32,25 +33,26 @@ func (c *centre) signByOfficers(t *testing.T, message []byte) (signatures []exch
 }
 
 func (r reorganisation) courtOrder(t *testing.T) {
-	court := r.Clients[demo.Renshe]
+	court := r.Clients[demodata.Renshe]
 	view := exchange.View{Field: "name", Mode: exchange.Value}
 	form := exchange.CourtOrderForm{Number: "（2027）京0105执1号", Document: strings.Repeat("c7", 32),
-		Covered: exchange.Covered{Provider: demo.Gongan, Subject: demo.Unmarried(), Matter: demo.RetirementMatter,
+		Covered: exchange.Covered{Provider: demodata.Gongan, Subject: demo.Unmarried(), Matter: demo.RetirementMatter,
 			Case: "ZX-1", Purposes: []exchange.Purpose{"retirement"}, NotAfter: r.Now().AddDate(0, 0, 30), MaxReads: 1,
-			Views: []exchange.ItemView{{Item: demo.HouseholdRecord, View: view}}}}
+			Views: []exchange.ItemView{{Item: demodata.HouseholdRecord, View: view}}}}
 	if _, err := court.CourtOrderToSign(t.Context(), form); !exchange.Is(err, exchange.Invalid) {
 		t.Errorf("a member that is no court: %v", err)
 	}
 	r.changeBaseline(t, "bases: [", "courts: [renshe]\nbases: [legal_claim, ")
-	file := filepath.Join(r.NodeDir(demo.Gongan), "rules", "household-for-retirement.yaml")
+	file := filepath.Join(r.NodeDir(demodata.Gongan), "rules", "household-for-retirement.yaml")
 	rule := strings.Replace(string(got(os.ReadFile(file))(t)), "basis: [consent", "basis: [consent, legal_claim", 1)
 	check(t, os.WriteFile(file, []byte(rule), 0o600))
-	check(t, r.Site(demo.Gongan).SignRules(got(r.Nodes[demo.Gongan].RuleStanding(t.Context()))(t), r.Now()))
-	got(r.Nodes[demo.Gongan].Publish(t.Context()))(t)
+	check(t, r.Site(demodata.Gongan).SignRules(got(r.Nodes[demodata.Gongan].Publisher().RuleStanding(t.Context()))(t),
+		r.Now()))
+	got(r.Nodes[demodata.Gongan].Publisher().Publish(t.Context()))(t)
 
 	form.Signatures = r.signByOfficers(t, got(court.CourtOrderToSign(t.Context(), form))(t))
 	order := got(court.RegisterCourtOrder(t.Context(), client.NewKey(), form))(t)
-	q := exchange.Question{Holder: form.Provider, Item: demo.HouseholdRecord,
+	q := exchange.Question{Holder: form.Provider, Item: demodata.HouseholdRecord,
 		Subject: form.Subject, Views: []exchange.View{view}, Purpose: form.Purposes[0], Matter: form.Matter,
 		Case: form.Case, Operator: handler, Authority: order.ID}
 	a := got(court.Ask(t.Context(), client.NewKey(), q))(t)

@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/internal/oversight/adminlog"
 	"xinqiao/exchange/internal/oversight/review"
@@ -30,29 +31,29 @@ func (w casework) awaitOutcome(dept exchange.Dept, access uint64, want review.Ou
 func (w casework) notifiesHolder(misused, justified uint64) {
 	notice := canon.MustMarshal(map[int]any{1: strings.Repeat("a", 32), 2: []uint64{justified},
 		3: []map[int]any{{1: exchange.StepConfirmed, 3: 1, 5: exchange.VerdictMisuse}}})
-	w.check(node.ReviewCases(w.Nodes[demo.Minzheng]).Receive(w.t.Context(), demo.Renshe, notice))
-	w.check(node.ReviewCases(w.Nodes[demo.Gongan]).Receive(w.t.Context(), demo.Zhujian, notice))
-	w.awaitOutcome(demo.Minzheng, misused, review.Outcome{Verdict: exchange.VerdictMisuse, Suspended: true})
-	w.awaitOutcome(demo.Minzheng, justified, review.Outcome{Verdict: exchange.VerdictJustified})
-	w.awaitOutcome(demo.Gongan, justified, review.Outcome{})
+	w.check(node.ReviewCases(w.Nodes[demodata.Minzheng]).Receive(w.t.Context(), demodata.Renshe, notice))
+	w.check(node.ReviewCases(w.Nodes[demodata.Gongan]).Receive(w.t.Context(), demodata.Zhujian, notice))
+	w.awaitOutcome(demodata.Minzheng, misused, review.Outcome{Verdict: exchange.VerdictMisuse, Suspended: true})
+	w.awaitOutcome(demodata.Minzheng, justified, review.Outcome{Verdict: exchange.VerdictJustified})
+	w.awaitOutcome(demodata.Gongan, justified, review.Outcome{})
 }
 
 // keepsEveryVerdict sends the holder further notices under the ID of a review that has found misuse.
 func (w casework) keepsEveryVerdict(id string, access uint64) {
-	holder := node.ReviewCases(w.Nodes[demo.Minzheng])
-	cfg, _ := node.ReviewConfigs(w.Nodes[demo.Zhujian])
+	holder := node.ReviewCases(w.Nodes[demodata.Minzheng])
+	cfg, _ := node.ReviewConfigs(w.Nodes[demodata.Zhujian])
 	statement := review.NewStatement(cfg.Party, signing.KindVerdict, signing.Field{Name: "review", Value: id},
 		signing.Field{Name: "verdict", Value: string(exchange.VerdictJustified)})
-	statement.Split = signing.NewSplit(map[exchange.Dept][]uint64{demo.Minzheng: {access}, demo.Gongan: {1}})
+	statement.Split = signing.NewSplit(map[exchange.Dept][]uint64{demodata.Minzheng: {access}, demodata.Gongan: {1}})
 	send := func(verdict exchange.Verdict, at int, signers ...string) error {
 		notice := map[int]any{1: id, 2: []uint64{access},
 			3: []map[int]any{{1: exchange.StepConfirmed, 3: at, 5: verdict}}}
 		var signed []*signing.Signed
 		for _, signer := range signers {
 			signed = append(signed, new(w.signStatement(signer, statement)))
-			_, notice[4] = signing.Prove(gm.Emmansun(), demo.Minzheng, signed...)
+			_, notice[4] = signing.Prove(gm.Emmansun(), demodata.Minzheng, signed...)
 		}
-		return holder.Receive(w.t.Context(), demo.Zhujian, canon.MustMarshal(notice))
+		return holder.Receive(w.t.Context(), demodata.Zhujian, canon.MustMarshal(notice))
 	}
 	for name, err := range map[string]error{
 		"one signature":    send(exchange.VerdictJustified, 1, "audit"),
@@ -86,7 +87,7 @@ func (w casework) keepsEveryVerdict(id string, access uint64) {
 	if !maps.Equal(counts, want) {
 		w.t.Errorf("the holder has %+v, want %+v", counts, want)
 	}
-	w.awaitOutcome(demo.Minzheng, access,
+	w.awaitOutcome(demodata.Minzheng, access,
 		review.Outcome{Verdict: exchange.VerdictMisuse, Suspended: true, UnverifiedVerdict: exchange.VerdictMisuse})
 }
 
@@ -94,7 +95,7 @@ func (w casework) keepsEveryVerdict(id string, access uint64) {
 func (w casework) reviewsTwoOperators(handlers uint64) {
 	q := question(demo.Wife(), "ZJ-R5", "")
 	q.Operator = reviewer
-	other := w.ask(w.t, demo.Zhujian, q).Receipt.Index
+	other := w.ask(w.t, demodata.Zhujian, q).Receipt.Index
 	wait.For(w.t, "the requester has the detail", func() error {
 		_, err := w.cases().OpenEntry(w.t.Context(), officer("audit"), other)
 		return err
@@ -109,7 +110,7 @@ func (w casework) reviewsTwoOperators(handlers uint64) {
 	id, err := w.cases().OpenEntries(w.t.Context(), officer("audit"), []uint64{other, 0, handlers})
 	w.check(err)
 	w.take("security", review.Act{Case: id, Action: exchange.StepSuspended, Operator: reviewer, Text: "违规"})
-	for _, dept := range []exchange.Dept{demo.Zhujian, demo.Minzheng} {
+	for _, dept := range []exchange.Dept{demodata.Zhujian, demodata.Minzheng} {
 		w.awaitOutcome(dept, other, review.Outcome{Suspended: true})
 		w.awaitOutcome(dept, handlers, review.Outcome{Verdict: exchange.VerdictJustified})
 	}
@@ -117,16 +118,16 @@ func (w casework) reviewsTwoOperators(handlers uint64) {
 
 // runsCommands returns a check that the commands are on record.
 func (w casework) runsCommands() (check func()) {
-	ctx, socket := soon(w.t), w.Admin(w.t, demo.Zhujian)
+	ctx, socket := soon(w.t), w.Admin(w.t, demodata.Zhujian)
 	_, err := admin.ReloadSystems().Call(ctx, socket, admin.None{})
 	w.check(err)
 	_, err = admin.ListSystems().Call(ctx, socket, admin.None{})
 	w.check(err)
-	site := w.Site(demo.Zhujian)
-	_, _ = site.Suspend(ctx, w.HTTP, exchange.OwnerAdmin, node.Suspension{Operators: []exchange.Operator{"op-none"}})
+	site := w.Site(demodata.Zhujian)
+	_, _ = site.Suspend(ctx, w.HTTP, exchange.OwnerAdmin, admin.Suspension{Operators: []exchange.Operator{"op-none"}})
 	_, _ = node.LogIn(ctx, w.HTTP, site.URL, w.keys["authority"]) // both fail, as their events must say
 	return func() {
-		events, _, err := node.AdminLog(w.Nodes[demo.Zhujian]).Search(adminlog.Event{}, time.Time{}, time.Time{},
+		events, _, err := node.AdminLog(w.Nodes[demodata.Zhujian]).Search(adminlog.Event{}, time.Time{}, time.Time{},
 			exchange.Page{Limit: 3})
 		var got []string
 		for _, e := range events {

@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/fair"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // deniedRetries moves the clock. The holder denies the operator reviewer everything.
@@ -95,14 +96,14 @@ func (c endpointCaller) slowsOnlyItself(t *testing.T, permitted exchange.Questio
 		t.Errorf("no duty after the wait: %+v", r)
 	}
 
-	socket := admin.NewClient(filepath.Join(c.NodeDir(demo.Zhujian), "data"))
+	socket := admin.NewClient(filepath.Join(c.NodeDir(demodata.Zhujian), "data"))
 	reached := got(admin.Status().Call(soon(t), socket, admin.None{}))(t).Limits
 	if !slices.Contains(reached, fair.Reached{Name: c.system, Limit: fair.SystemDenials}) ||
 		slices.ContainsFunc(reached, func(r fair.Reached) bool { return r.Name == other.system }) {
 		t.Errorf("status has %v", reached)
 	}
 	const series = `xinqiao_limit_reached{limit="system-denials",name="counter"} 1`
-	if _, body := c.Call(t, demo.Zhujian, http.MethodGet, "/metrics", "", nil); !strings.Contains(string(body), series) {
+	if _, body := c.Call(t, demodata.Zhujian, http.MethodGet, "/metrics", "", nil); !strings.Contains(string(body), series) {
 		t.Errorf("the metrics lack %s", series)
 	}
 }

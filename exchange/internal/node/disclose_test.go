@@ -16,8 +16,10 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
+	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/query"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/ledger"
 	"xinqiao/ledger/audit"
@@ -34,36 +36,36 @@ func disclosesWhatItCan(t *testing.T, n *network) {
 	}
 	began := nodetest.Now()
 	form, q := people.Subsidy(2)
-	consent, err := n.Clients[demo.Renshe].Register(soon(t), client.NewKey(), form)
+	consent, err := n.Clients[demodata.Renshe].Register(soon(t), client.NewKey(), form)
 	if err != nil {
 		t.Fatal(err)
 	}
 	q.Authority = consent.ID
-	kept, erased := n.ask(t, demo.Renshe, q), n.ask(t, demo.Renshe, q)
-	n.Stop(t, demo.Renshe)
-	n.sealToItselfOnly(t, demo.Renshe, kept)
-	n.Start(t, demo.Renshe)
+	kept, erased := n.ask(t, demodata.Renshe, q), n.ask(t, demodata.Renshe, q)
+	n.Stop(t, demodata.Renshe)
+	n.sealToItselfOnly(t, demodata.Renshe, kept)
+	n.Start(t, demodata.Renshe)
 	n.Ready(t)
 
 	period := audit.Period{From: began, To: nodetest.Now()}
 	var first, second bytes.Buffer
 	erase := sync.OnceFunc(func() {
-		if _, err := n.Erase(t, demo.Shuiwu, erased.Receipt.Index, ledger.EraseCourt); err != nil {
+		if _, err := n.Erase(t, demodata.Shuiwu, erased.Receipt.Index, ledger.EraseCourt); err != nil {
 			t.Error(err)
 		}
 	})
-	if _, err := n.Nodes[demo.Renshe].Disclose(soon(t), began, &first); err != nil {
+	if _, err := n.Nodes[demodata.Renshe].Query().Disclose(soon(t), admin.Principal{}, began, &first); err != nil {
 		t.Fatal(err)
 	}
 	var during bytes.Buffer
-	if _, err := n.Nodes[demo.Shuiwu].Disclose(soon(t), began, writer(func(b []byte) (int, error) { erase(); return during.Write(b) })); err != nil {
+	if _, err := n.Nodes[demodata.Shuiwu].Query().Disclose(soon(t), admin.Principal{}, began, writer(func(b []byte) (int, error) { erase(); return during.Write(b) })); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.Nodes[demo.Gongan].Disclose(soon(t), began, &second); err != nil {
+	if _, err := n.Nodes[demodata.Gongan].Query().Disclose(soon(t), admin.Principal{}, began, &second); err != nil {
 		t.Fatal(err)
 	}
 	judged := func(files ...[]byte) (audit.Report, []uint64) {
-		a := node.NewAudit(n.trusts(t), gm.Emmansun(), n.opener(t))
+		a := query.NewAudit(n.trusts(t), gm.Emmansun(), n.opener(t))
 		for _, f := range files {
 			if err := a.Add(bytes.NewReader(f)); err != nil {
 				t.Fatal(err)
@@ -87,7 +89,7 @@ func disclosesWhatItCan(t *testing.T, n *network) {
 		t.Errorf("the holder's file, while it erases: %v, %+v", found, r)
 	}
 	r, _ = judged(during.Bytes(), second.Bytes())
-	if len(r.Findings) > 0 || r.Complete() || len(r.Erased) != 1 || r.Erased[0].By != demo.Shuiwu || r.Erased[0].Access != erased.Receipt.Index {
+	if len(r.Findings) > 0 || r.Complete() || len(r.Erased) != 1 || r.Erased[0].By != demodata.Shuiwu || r.Erased[0].Access != erased.Receipt.Index {
 		t.Errorf("with a newer file: %+v", r)
 	}
 }

@@ -13,8 +13,9 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger/store"
@@ -50,7 +51,7 @@ func (p patient) file(content string, mode os.FileMode) string {
 
 // look has the doctor look at the department's configuration with some lines changed,
 // at a time that is so much later.
-func (p patient) look(later time.Duration, change map[string]string) []node.Finding {
+func (p patient) look(later time.Duration, change map[string]string) []maintain.Finding {
 	p.t.Helper()
 	b, err := os.ReadFile(p.path("node.yaml"))
 	if err != nil {
@@ -70,12 +71,12 @@ func (p patient) look(later time.Duration, change map[string]string) []node.Find
 		p.t.Fatal(err)
 	}
 	clock := func() time.Time { return nodetest.Now().Add(later) }
-	return node.Doctor(p.t.Context(), path, node.Options{Log: slog.New(slog.DiscardHandler), Clock: clock})
+	return maintain.Doctor(p.t.Context(), path, host.Options{Log: slog.New(slog.DiscardHandler), Clock: clock})
 }
 
-func (p patient) finds(what string, found []node.Finding, check, state string, why node.Reason) {
+func (p patient) finds(what string, found []maintain.Finding, check, state string, why maintain.Reason) {
 	p.t.Helper()
-	if !slices.ContainsFunc(found, func(f node.Finding) bool { return f.Check == check && f.State == state && f.Reason == why }) {
+	if !slices.ContainsFunc(found, func(f maintain.Finding) bool { return f.Check == check && f.State == state && f.Reason == why }) {
 		p.t.Errorf("%s: %s is not found to %s for %q: %+v", what, check, state, why, found)
 	}
 }
@@ -84,8 +85,8 @@ func (p patient) finds(what string, found []node.Finding, check, state string, w
 func TestDoctorBeforeStart(t *testing.T) {
 	t.Parallel()
 	n := found(t)
-	p := patient{t, n, n.NodeDir(demo.Gongan)}
-	other := n.NodeDir(demo.Minzheng)
+	p := patient{t, n, n.NodeDir(demodata.Gongan)}
+	other := n.NodeDir(demodata.Minzheng)
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -101,7 +102,7 @@ func TestDoctorBeforeStart(t *testing.T) {
 	const year = 365 * 24 * time.Hour
 	type spoilt struct {
 		what, check, state string
-		why                node.Reason
+		why                maintain.Reason
 		later              time.Duration
 		change             map[string]string
 	}
@@ -114,43 +115,48 @@ func TestDoctorBeforeStart(t *testing.T) {
 		return map[string]string{"sources": fmt.Sprintf("{register: {database: {url_file: %s, queries: {%s: {about: person, sql: SELECT 1}}}}}", url, item)}
 	}
 	cases := []spoilt{
-		{"an unknown key", "config", node.FindingFail, node.ReasonConfig, 0, map[string]string{"unknown": "1"}},
-		{"no genesis", "genesis", node.FindingFail, node.ReasonGenesis, 0, map[string]string{"genesis": "none.json"}},
-		{"a passphrase for all", "passphrase_file", node.FindingWarn, node.ReasonSecretOpen, 0, map[string]string{"passphrase_file": p.copied(p.path("passphrase"), 0o644)}},
-		{"no keyring", "keyring", node.FindingFail, node.ReasonKeyring, 0, map[string]string{"keyring": "none.xq"}},
-		{"a keyring for all", "keyring", node.FindingFail, node.ReasonKeyringMode, 0, map[string]string{"keyring": p.copied(p.path("keys.xq"), 0o644)}},
-		{"a wrong passphrase", "keyring", node.FindingFail, node.ReasonPassphrase, 0, map[string]string{"passphrase_file": p.file("wrong", 0o600)}},
-		{"no passphrase", "keyring", node.FindingFail, node.ReasonPassphrase, 0, map[string]string{"passphrase_file": "none"}},
-		{"no agent", "keyring", node.FindingFail, node.ReasonAgent, 0, map[string]string{"keyring": "unix:none.sock"}},
-		{"no certificate", "sign_cert", node.FindingFail, node.ReasonCert, 0, map[string]string{"sign_cert": p.file("none", 0o600)}},
-		{"another department's", "sign_cert", node.FindingFail, node.ReasonCertForeign, 0, map[string]string{"sign_cert": filepath.Join(other, "sign.pem")}},
-		{"one for another use", "enc_cert", node.FindingFail, node.ReasonCertForeign, 0, map[string]string{"enc_cert": "sign.pem"}},
-		{"another keyring", "enc_cert", node.FindingFail, node.ReasonCertKey, 0, map[string]string{"keyring": filepath.Join(other, "keys.xq"), "passphrase_file": filepath.Join(other, "passphrase")}},
-		{"two years later", "sign_cert", node.FindingFail, node.ReasonCertEnded, 2 * year, nil},
-		{"in the last week", "web.cert", node.FindingWarn, node.ReasonCertEnds, year - 7*24*time.Hour, nil},
-		{"ten years before", "sign_cert", node.FindingFail, node.ReasonClock, -10 * year, nil},
-		{"no revocation list", "crl", node.FindingFail, node.ReasonCRL, 0, map[string]string{"crl": "none.pem"}},
-		{"no rules", "rules", node.FindingFail, node.ReasonOwnFiles, 0, map[string]string{"rules": t.TempDir()}},
-		{"rules that nobody signed", "signed restrictions", node.FindingFail, node.ReasonUnsigned, 0, map[string]string{"rules": unsignedRules}},
-		{"a year later", "signed rules", node.FindingFail, node.ReasonRulesEnd, year + time.Hour, nil},
-		{"no catalogue", "catalogue", node.FindingFail, node.ReasonOwnFiles, 0, map[string]string{"catalogue": p.file("{", 0o600)}},
-		{"a register that nobody runs", "source register", node.FindingFail, node.ReasonSourceSilent, 0, register(demo.HouseholdRecord)},
-		{"a register of another's item", "source register", node.FindingFail, node.ReasonSource, 0, register(demo.MarriageRecord)},
-		{"data below a file", "data", node.FindingFail, node.ReasonDataWrite, 0, map[string]string{"data": p.file("", 0o600) + "/data"}},
-		{"half a restore", "data", node.FindingFail, node.ReasonHalfRestored, 0, map[string]string{"data": marked("restoring")}},
-		{"an older copy", "data", node.FindingFail, node.ReasonForgotten, 0, map[string]string{"data": marked("forgotten")}},
-		{"a port that is taken", "listen.raft", node.FindingFail, node.ReasonPortTaken, 0, map[string]string{"raft": taken.Addr().String()}},
-		{"an address of nobody here", "listen.peer", node.FindingFail, node.ReasonPort, 0, map[string]string{"peer": "192.0.2.1:8443"}},
-		{"nobody there", "peer minzheng", node.FindingWarn, node.ReasonPeerSilent, 0, nil},
-		{"nobody there", "voters", node.FindingFail, node.ReasonNoMajority, 0, nil},
-		{"nobody there", "clock", node.FindingWarn, node.ReasonClockUnknown, 0, nil},
+		{"an unknown key", "config", maintain.FindingFail, maintain.ReasonConfig, 0, map[string]string{"unknown": "1"}},
+		{"no genesis", "genesis", maintain.FindingFail, maintain.ReasonGenesis, 0,
+			map[string]string{"genesis": "none.json"}},
+		{"a passphrase for all", "passphrase_file", maintain.FindingWarn, maintain.ReasonSecretOpen, 0, map[string]string{"passphrase_file": p.copied(p.path("passphrase"), 0o644)}},
+		{"no keyring", "keyring", maintain.FindingFail, maintain.ReasonKeyring, 0,
+			map[string]string{"keyring": "none.xq"}},
+		{"a keyring for all", "keyring", maintain.FindingFail, maintain.ReasonKeyringMode, 0, map[string]string{"keyring": p.copied(p.path("keys.xq"), 0o644)}},
+		{"a wrong passphrase", "keyring", maintain.FindingFail, maintain.ReasonPassphrase, 0, map[string]string{"passphrase_file": p.file("wrong", 0o600)}},
+		{"no passphrase", "keyring", maintain.FindingFail, maintain.ReasonPassphrase, 0, map[string]string{"passphrase_file": "none"}},
+		{"no agent", "keyring", maintain.FindingFail, maintain.ReasonAgent, 0,
+			map[string]string{"keyring": "unix:none.sock"}},
+		{"no certificate", "sign_cert", maintain.FindingFail, maintain.ReasonCert, 0, map[string]string{"sign_cert": p.file("none", 0o600)}},
+		{"another department's", "sign_cert", maintain.FindingFail, maintain.ReasonCertForeign, 0, map[string]string{"sign_cert": filepath.Join(other, "sign.pem")}},
+		{"one for another use", "enc_cert", maintain.FindingFail, maintain.ReasonCertForeign, 0, map[string]string{"enc_cert": "sign.pem"}},
+		{"another keyring", "enc_cert", maintain.FindingFail, maintain.ReasonCertKey, 0, map[string]string{"keyring": filepath.Join(other, "keys.xq"), "passphrase_file": filepath.Join(other, "passphrase")}},
+		{"two years later", "sign_cert", maintain.FindingFail, maintain.ReasonCertEnded, 2 * year, nil},
+		{"in the last week", "web.cert", maintain.FindingWarn, maintain.ReasonCertEnds, year - 7*24*time.Hour, nil},
+		{"ten years before", "sign_cert", maintain.FindingFail, maintain.ReasonClock, -10 * year, nil},
+		{"no revocation list", "crl", maintain.FindingFail, maintain.ReasonCRL, 0,
+			map[string]string{"crl": "none.pem"}},
+		{"no rules", "rules", maintain.FindingFail, maintain.ReasonOwnFiles, 0,
+			map[string]string{"rules": t.TempDir()}},
+		{"rules that nobody signed", "signed restrictions", maintain.FindingFail, maintain.ReasonUnsigned, 0, map[string]string{"rules": unsignedRules}},
+		{"a year later", "signed rules", maintain.FindingFail, maintain.ReasonRulesEnd, year + time.Hour, nil},
+		{"no catalogue", "catalogue", maintain.FindingFail, maintain.ReasonOwnFiles, 0, map[string]string{"catalogue": p.file("{", 0o600)}},
+		{"a register that nobody runs", "source register", maintain.FindingFail, maintain.ReasonSourceSilent, 0, register(demodata.HouseholdRecord)},
+		{"a register of another's item", "source register", maintain.FindingFail, maintain.ReasonSource, 0, register(demodata.MarriageRecord)},
+		{"data below a file", "data", maintain.FindingFail, maintain.ReasonDataWrite, 0, map[string]string{"data": p.file("", 0o600) + "/data"}},
+		{"half a restore", "data", maintain.FindingFail, maintain.ReasonHalfRestored, 0, map[string]string{"data": marked("restoring")}},
+		{"an older copy", "data", maintain.FindingFail, maintain.ReasonForgotten, 0, map[string]string{"data": marked("forgotten")}},
+		{"a port that is taken", "listen.raft", maintain.FindingFail, maintain.ReasonPortTaken, 0, map[string]string{"raft": taken.Addr().String()}},
+		{"an address of nobody here", "listen.peer", maintain.FindingFail, maintain.ReasonPort, 0, map[string]string{"peer": "192.0.2.1:8443"}},
+		{"nobody there", "peer minzheng", maintain.FindingWarn, maintain.ReasonPeerSilent, 0, nil},
+		{"nobody there", "voters", maintain.FindingFail, maintain.ReasonNoMajority, 0, nil},
+		{"nobody there", "clock", maintain.FindingWarn, maintain.ReasonClockUnknown, 0, nil},
 	}
 	for _, c := range cases {
 		p.finds(c.what, p.look(c.later, c.change), c.check, c.state, c.why)
 	}
 	doctorChecksTimestamps(t, p)
 	for _, f := range p.look(0, nil) {
-		if f.State == node.FindingFail && f.Reason != node.ReasonNoMajority {
+		if f.State == maintain.FindingFail && f.Reason != maintain.ReasonNoMajority {
 			t.Errorf("nothing is spoilt, and %+v", f)
 		}
 	}
@@ -161,12 +167,13 @@ func TestDoctorBeforeStart(t *testing.T) {
 func TestDoctor(t *testing.T) {
 	t.Parallel()
 	n := grow(t)
-	p := patient{t, n, n.NodeDir(demo.Gongan)}
-	for _, dept := range []exchange.Dept{demo.Gongan, demo.Renshe} {
+	p := patient{t, n, n.NodeDir(demodata.Gongan)}
+	for _, dept := range []exchange.Dept{demodata.Gongan, demodata.Renshe} {
 		wait.Until(t, "all is well at "+string(dept), func() bool { // a node is ready before its first checkpoint
 			for _, f := range (patient{t, n, n.NodeDir(dept)}).look(0, nil) {
 				holidays := strings.HasPrefix(f.Value, "calendar ") // the built-in years run out
-				if f.State != node.FindingOK && f.Reason != node.ReasonSlowDisk && f.Reason != node.ReasonSpace &&
+				if f.State != maintain.FindingOK && f.Reason != maintain.ReasonSlowDisk &&
+					f.Reason != maintain.ReasonSpace &&
 					!holidays {
 					t.Logf("at %s %+v", dept, f)
 					return false
@@ -175,31 +182,31 @@ func TestDoctor(t *testing.T) {
 			return true
 		})
 	}
-	p.finds("a clock behind", p.look(-8*time.Second, nil), "clock", node.FindingFail, node.ReasonClock)
-	p.finds("a clock ahead", p.look(3*time.Second, nil), "clock", node.FindingWarn, node.ReasonClock)
-	p.finds("another protocol", p.look(0, map[string]string{"channel": "gmtls"}), "peer minzheng", node.FindingFail, node.ReasonPeerRefuses)
-	p.finds("another port", p.look(0, map[string]string{"raft": "127.0.0.1:1"}), "listen.raft", node.FindingFail, node.ReasonPortSilent)
+	p.finds("a clock behind", p.look(-8*time.Second, nil), "clock", maintain.FindingFail, maintain.ReasonClock)
+	p.finds("a clock ahead", p.look(3*time.Second, nil), "clock", maintain.FindingWarn, maintain.ReasonClock)
+	p.finds("another protocol", p.look(0, map[string]string{"channel": "gmtls"}), "peer minzheng", maintain.FindingFail, maintain.ReasonPeerRefuses)
+	p.finds("another port", p.look(0, map[string]string{"raft": "127.0.0.1:1"}), "listen.raft", maintain.FindingFail, maintain.ReasonPortSilent)
 	n.Stop(t, n.All()...)
-	n.Start(t, demo.Gongan)
-	p.finds("alone", p.look(0, nil), "node leader", node.FindingFail, node.ReasonNotReady)
-	n.Stop(t, demo.Gongan)
-	startDuringDoctor(t, p, n.Config(t, demo.Gongan))
-	doctorDuringStart(t, p, n.Config(t, demo.Gongan))
+	n.Start(t, demodata.Gongan)
+	p.finds("alone", p.look(0, nil), "node leader", maintain.FindingFail, maintain.ReasonNotReady)
+	n.Stop(t, demodata.Gongan)
+	startDuringDoctor(t, p, n.Config(t, demodata.Gongan))
+	doctorDuringStart(t, p, n.Config(t, demodata.Gongan))
 
-	path := filepath.Join(n.Config(t, demo.Gongan).Data, "ledger.db")
+	path := filepath.Join(n.Config(t, demodata.Gongan).Data, "ledger.db")
 	s, err := store.Open(path, store.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.finds("a ledger in use", p.look(0, nil), "ledger", node.FindingFail, node.ReasonLocked)
+	p.finds("a ledger in use", p.look(0, nil), "ledger", maintain.FindingFail, maintain.ReasonLocked)
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if whole := p.look(0, nil); !slices.ContainsFunc(whole, func(f node.Finding) bool { return f.Check == "ledger" && f.State == node.FindingOK }) {
+	if whole := p.look(0, nil); !slices.ContainsFunc(whole, func(f maintain.Finding) bool { return f.Check == "ledger" && f.State == maintain.FindingOK }) {
 		t.Errorf("a stopped node's ledger: %+v", whole)
 	}
 	if err := os.WriteFile(path, make([]byte, 1<<16), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	p.finds("a ledger of zeros", p.look(0, nil), "ledger", node.FindingFail, node.ReasonLedger)
+	p.finds("a ledger of zeros", p.look(0, nil), "ledger", maintain.FindingFail, maintain.ReasonLedger)
 }

@@ -9,7 +9,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -19,7 +20,7 @@ import (
 func BenchmarkEndpoint(b *testing.B) {
 	const batch = 20
 	n := &network{nodetest.New(b)}
-	n.Configure = func(c *node.Config) {
+	n.Configure = func(c *host.Config) {
 		giveEndpoints(c)
 		c.Systems[0].Rate = 100_000
 	}
@@ -80,13 +81,13 @@ func (n *network) prepareDutyAndExchange(b *testing.B, q exchange.Question) func
 	request := inJSON(b, q)
 	key := client.NewKey()
 	return func() {
-		status, body := n.Call(b, demo.Zhujian, http.MethodPost, "/api/v1/duties", key, duty)
+		status, body := n.Call(b, demodata.Zhujian, http.MethodPost, "/api/v1/duties", key, duty)
 		var registered struct{ ID string }
 		if json.Unmarshal(body, &registered) != nil || status != http.StatusCreated {
 			b.Fatalf("%d %s", status, body)
 		}
 		named := fmt.Appendf(nil, `{"authority":%q,%s`, registered.ID, request[1:])
-		status, body = n.Call(b, demo.Zhujian, http.MethodPost, "/api/v1/exchanges", key, named)
+		status, body = n.Call(b, demodata.Zhujian, http.MethodPost, "/api/v1/exchanges", key, named)
 		if status != http.StatusOK {
 			b.Fatalf("%d %s", status, body)
 		}

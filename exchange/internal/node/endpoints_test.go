@@ -18,7 +18,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/server"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/policy/misuse"
@@ -36,8 +37,8 @@ func housingStatutes() []exchange.Statute {
 }
 
 func housingEndpoints() []exchange.Endpoint {
-	consent := exchange.Endpoint{Name: byConsent, Holder: demo.Minzheng, Item: demo.MarriageRecord,
-		Purpose: demo.StoryPurpose, Matter: demo.StoryMatter, Basis: "consent", Fields: []exchange.EndpointField{
+	consent := exchange.Endpoint{Name: byConsent, Holder: demodata.Minzheng, Item: demodata.MarriageRecord,
+		Purpose: demodata.StoryPurpose, Matter: demo.StoryMatter, Basis: "consent", Fields: []exchange.EndpointField{
 			{Field: "marital_status", Mode: exchange.Value}, {Field: "spouse_name", Mode: exchange.Value}}}
 	duty := consent
 	duty.Name = byDuty
@@ -54,9 +55,9 @@ func housingEndpoints() []exchange.Endpoint {
 	return []exchange.Endpoint{consent, duty, soap}
 }
 
-func giveEndpoints(c *node.Config) {
+func giveEndpoints(c *host.Config) {
 	for i := range c.Systems {
-		if c.Department == demo.Zhujian {
+		if c.Department == demodata.Zhujian {
 			c.Systems[i].Endpoints = housingEndpoints()
 		}
 	}
@@ -70,7 +71,7 @@ type endpointCaller struct {
 
 // counterSystem returns the system that the demo gives the whole department.
 func (n *network) counterSystem() endpointCaller {
-	return endpointCaller{n, "counter", n.Site(demo.Zhujian).Token}
+	return endpointCaller{n, "counter", n.Site(demodata.Zhujian).Token}
 }
 
 type endpointResponse struct {
@@ -88,7 +89,7 @@ func (c endpointCaller) prepare(t testing.TB, name, key string, q exchange.Quest
 	path, header, body, err := server.EndpointCall(c.system, config, map[string]string{"subject": q.Subject.ID,
 		"operator": string(q.Operator), "case": string(q.Case), "authority": q.Authority})
 	check(t, err)
-	req := got(http.NewRequestWithContext(t.Context(), http.MethodPost, c.Site(demo.Zhujian).URL+path,
+	req := got(http.NewRequestWithContext(t.Context(), http.MethodPost, c.Site(demodata.Zhujian).URL+path,
 		bytes.NewReader(body)))(t)
 	req.Header = header
 	req.Header.Set("Authorization", "Bearer "+c.token)
@@ -140,9 +141,9 @@ func (c endpointCaller) exchangeBy(t *testing.T, viaAPI bool, name string, q exc
 		return c.call(t, name, client.NewKey(), q)
 	}
 	if name != byConsent {
-		q.Authority = got(c.Clients[demo.Zhujian].RegisterDuty(soon(t), client.NewKey(), c.dutyFor(q)))(t).ID
+		q.Authority = got(c.Clients[demodata.Zhujian].RegisterDuty(soon(t), client.NewKey(), c.dutyFor(q)))(t).ID
 	}
-	a := c.ask(t, demo.Zhujian, q)
+	a := c.ask(t, demodata.Zhujian, q)
 	return endpointResponse{outcome: a.Outcome.String(), id: a.ID, authority: q.Authority, index: a.Receipt.Index}
 }
 
@@ -152,15 +153,15 @@ func (n *network) appended(t *testing.T, work func()) map[exchange.Dept][]exchan
 	t.Helper()
 	newest := func(dept exchange.Dept) []exchange.LedgerRow {
 		n.Sync(t, dept)
-		query := exchange.LedgerQuery{Requester: demo.Zhujian, Page: exchange.Page{Limit: 40}}
+		query := exchange.LedgerQuery{Requester: demodata.Zhujian, Page: exchange.Page{Limit: 40}}
 		rows, _, err := n.Clients[dept].Search(soon(t), query)
 		check(t, err)
 		return rows
 	}
-	last := newest(demo.Zhujian)[0].Index
+	last := newest(demodata.Zhujian)[0].Index
 	work()
 	added := map[exchange.Dept][]exchange.LedgerRow{}
-	for _, dept := range []exchange.Dept{demo.Zhujian, demo.Minzheng} {
+	for _, dept := range []exchange.Dept{demodata.Zhujian, demodata.Minzheng} {
 		added[dept] = slices.DeleteFunc(newest(dept),
 			func(r exchange.LedgerRow) bool { return r.Index <= last || r.Requester == "" })
 		slices.Reverse(added[dept])
@@ -183,7 +184,7 @@ func (n *network) openedRow(t *testing.T, dept exchange.Dept, index uint64) (row
 
 func (n *network) wantAppended(t *testing.T, want string, work func()) {
 	t.Helper()
-	if kinds := kindsOf(n.appended(t, work)[demo.Zhujian]); kinds != want {
+	if kinds := kindsOf(n.appended(t, work)[demodata.Zhujian]); kinds != want {
 		t.Errorf("appended %q, want %q", kinds, want)
 	}
 }
@@ -223,8 +224,8 @@ func (c endpointCaller) footprint(t *testing.T, viaAPI bool, name string, q exch
 	var r endpointResponse
 	f.Entries = c.appended(t, func() {
 		r = c.exchangeBy(t, viaAPI, name, q)
-		c.openedRow(t, demo.Zhujian, r.index)
-		c.openedRow(t, demo.Minzheng, r.index)
+		c.openedRow(t, demodata.Zhujian, r.index)
+		c.openedRow(t, demodata.Minzheng, r.index)
 	})
 	f.Outcome = r.outcome
 	for dept, rows := range f.Entries {
@@ -233,7 +234,7 @@ func (c endpointCaller) footprint(t *testing.T, viaAPI bool, name string, q exch
 			t.Fatalf("%s has %+v for %+v", dept, rows, r)
 		}
 	}
-	system := c.Clients[demo.Zhujian]
+	system := c.Clients[demodata.Zhujian]
 	f.Basis = got(system.Authority(soon(t), r.authority))(t)
 	f.Lasts = f.Basis.NotAfter.Sub(f.Basis.NotBefore).Round(time.Hour)
 	for page := (exchange.Page{Limit: 200}); ; {
@@ -284,7 +285,7 @@ func (c endpointCaller) sameRecords(t *testing.T) {
 			}
 			want := leave(true)
 			if want.Outcome != test.outcome || len(want.Notices) != test.notices ||
-				kindsOf(want.Entries[demo.Minzheng]) != kinds {
+				kindsOf(want.Entries[demodata.Minzheng]) != kinds {
 				t.Errorf("%s, %s: the API leaves %+v", name, test.outcome, want)
 			}
 			if diff := cmp.Diff(want, leave(false), differsEachTime); diff != "" {
@@ -317,7 +318,7 @@ func (c endpointCaller) sameFlags(t *testing.T, strangers []exchange.Subject) {
 			}
 			entries = append(entries, c.exchangeBy(t, viaAPI, name, q).index)
 		}
-		for _, dept := range []exchange.Dept{demo.Zhujian, demo.Minzheng} {
+		for _, dept := range []exchange.Dept{demodata.Zhujian, demodata.Minzheng} {
 			f := c.awaitRule(t, dept, misuse.RepeatSubject, entries...)
 			if f.Operator != endpointOperator(used) || !slices.Equal(f.Entries, entries) {
 				t.Errorf("%s, the entries %v: %+v", dept, entries, f)
@@ -338,7 +339,7 @@ func (c endpointCaller) sameFlags(t *testing.T, strangers []exchange.Subject) {
 
 func (c endpointCaller) badCalls(t *testing.T) {
 	q := question(demo.Wife(), "ZJ-BAD", "")
-	duty := got(c.Clients[demo.Zhujian].RegisterDuty(soon(t), client.NewKey(), c.dutyFor(q)))(t)
+	duty := got(c.Clients[demodata.Zhujian].RegisterDuty(soon(t), client.NewKey(), c.dutyFor(q)))(t)
 	c.wantAppended(t, "", func() {
 		for _, test := range []struct {
 			name, named string
@@ -372,7 +373,7 @@ func (c endpointCaller) staysInItsUnit(t *testing.T) {
 	if first.outcome != "allowed" {
 		t.Fatalf("its own operator: %+v", first)
 	}
-	if row := c.openedRow(t, demo.Minzheng, first.index); row.Unit != town {
+	if row := c.openedRow(t, demodata.Minzheng, first.index); row.Unit != town {
 		t.Errorf("the holder has %+v", row)
 	}
 	if _, err := c.township(t, village).Authority(soon(t), first.authority); !exchange.Is(err, exchange.NotFound) {
@@ -439,7 +440,7 @@ func (c endpointCaller) retries(t *testing.T) {
 		})
 	}
 	for name, q := range requests {
-		got(c.Clients[demo.Zhujian].Withdraw(soon(t), first[name].authority, handler, "requested"))(t)
+		got(c.Clients[demodata.Zhujian].Withdraw(soon(t), first[name].authority, handler, "requested"))(t)
 		r := c.call(t, name, key, q)
 		if r.status != http.StatusForbidden || r.code != exchange.DenyWithdrawn ||
 			strings.Contains(r.body, demo.HusbandName) {

@@ -17,7 +17,8 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
@@ -35,13 +36,13 @@ func erasedForGood(t *testing.T, n *network) {
 		t.Fatal(err)
 	}
 	form, q := people.Subsidy(0)
-	consent, err := n.Clients[demo.Renshe].Register(soon(t), client.NewKey(), form)
+	consent, err := n.Clients[demodata.Renshe].Register(soon(t), client.NewKey(), form)
 	if err != nil {
 		t.Fatal(err)
 	}
 	q.Authority = consent.ID
-	answer := n.ask(t, demo.Renshe, q)
-	at, parties := answer.Receipt.Index, []exchange.Dept{demo.Shuiwu, demo.Renshe}
+	answer := n.ask(t, demodata.Renshe, q)
+	at, parties := answer.Receipt.Index, []exchange.Dept{demodata.Shuiwu, demodata.Renshe}
 	tells := func(dept exchange.Dept) bool {
 		row, err := n.Clients[dept].Row(soon(t), at)
 		found, _, errSearch := n.Clients[dept].Search(soon(t), exchange.LedgerQuery{Subject: q.Subject.ID})
@@ -51,12 +52,13 @@ func erasedForGood(t *testing.T, n *network) {
 		return row.Open
 	}
 
-	n.reaches(t, demo.Gongan, at)
-	refused, err := n.Erase(t, demo.Gongan, answer.Receipt.Index, ledger.EraseCourt)
+	n.reaches(t, demodata.Gongan, at)
+	refused, err := n.Erase(t, demodata.Gongan, answer.Receipt.Index, ledger.EraseCourt)
 	if err != nil || len(refused) != 1 || refused[0].Result != "refused" || refused[0].Slot != "rights" {
 		t.Errorf("a third party's erasure: %+v, %v", refused, err)
 	}
-	if _, err := n.Nodes[demo.Shuiwu].Erase(t.Context(), answer.Receipt.Entry, ledger.EraseRetention); err == nil {
+	if _, err := n.Nodes[demodata.Shuiwu].Query().Erase(t.Context(),
+		admin.EraseRequest{Entry: answer.Receipt.Entry, Reason: ledger.EraseRetention}); err == nil {
 		t.Error("a detail of today is past its time of retention")
 	}
 	for _, dept := range parties {
@@ -65,24 +67,24 @@ func erasedForGood(t *testing.T, n *network) {
 			t.Errorf("%s has lost the detail", dept)
 		}
 	}
-	data := n.Config(t, demo.Renshe).Data
+	data := n.Config(t, demodata.Renshe).Data
 	older := filepath.Join(data, "ledger.db")
-	n.Stop(t, demo.Renshe)
+	n.Stop(t, demodata.Renshe)
 	copied, err := os.ReadFile(older)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !n.keepsDetail(t, demo.Renshe, answer) {
+	if !n.keepsDetail(t, demodata.Renshe, answer) {
 		t.Error("the requester's store has no detail to erase")
 	}
-	n.Start(t, demo.Renshe)
+	n.Start(t, demodata.Renshe)
 	n.Ready(t)
 
-	done, err := n.Erase(t, demo.Shuiwu, answer.Receipt.Index, ledger.EraseRequest)
+	done, err := n.Erase(t, demodata.Shuiwu, answer.Receipt.Index, ledger.EraseRequest)
 	if err != nil || len(done) != 1 || done[0].Result != "committed" {
 		t.Fatalf("%+v, %v", done, err)
 	}
-	erased := exchange.Erasure{Access: at, Entry: done[0].Index, By: demo.Shuiwu, Reason: "request"}
+	erased := exchange.Erasure{Access: at, Entry: done[0].Index, By: demodata.Shuiwu, Reason: "request"}
 	says := func(dept exchange.Dept, index uint64) bool {
 		row, err := n.Clients[dept].Row(soon(t), index)
 		if err != nil || row.Erasure == nil {
@@ -100,41 +102,45 @@ func erasedForGood(t *testing.T, n *network) {
 			t.Errorf("%s still tells", dept)
 		}
 	}
-	if a, err := n.Clients[demo.Renshe].Answer(soon(t), answer.ID); !exchange.Is(err, exchange.NotFound) {
+	if a, err := n.Clients[demodata.Renshe].Answer(soon(t), answer.ID); !exchange.Is(err, exchange.NotFound) {
 		t.Errorf("the answer comes again with %d fields: %v", len(a.Fields), err)
 	}
-	n.noCertificate(t, demo.Renshe, answer)
+	n.noCertificate(t, demodata.Renshe, answer)
 	n.provesWithoutDetail(t, answer)
 	n.erasesStaleDecisions(t, q)
 
-	n.Stop(t, demo.Renshe)
+	n.Stop(t, demodata.Renshe)
 	if err := os.WriteFile(older, copied, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	n.Start(t, demo.Renshe)
+	n.Start(t, demodata.Renshe)
 	wait.Until(t, "the node is ready", func() bool {
-		if row, err := n.Clients[demo.Renshe].Row(soon(t), at); err == nil && row.Open {
+		if row, err := n.Clients[demodata.Renshe].Row(soon(t), at); err == nil && row.Open {
 			t.Fatal("the older copy's detail is shown")
 		}
-		if a, err := n.Clients[demo.Renshe].Answer(soon(t), answer.ID); err == nil {
+		if a, err := n.Clients[demodata.Renshe].Answer(soon(t), answer.ID); err == nil {
 			t.Fatalf("the older copy's answer is handed out with %d fields", len(a.Fields))
 		}
-		return n.Nodes[demo.Renshe].Ready()
+		return n.Nodes[demodata.Renshe].Ready()
 	})
 	n.readyFromBehind(t)
-	wait.Until(t, "the detail is erased again", func() bool { return says(demo.Renshe, at) && !tells(demo.Renshe) })
-	again, err := n.Erase(t, demo.Renshe, answer.Receipt.Index, ledger.EraseRequest)
+	wait.Until(t, "the detail is erased again", func() bool {
+		return says(demodata.Renshe, at) &&
+			!tells(demodata.Renshe)
+	})
+	again, err := n.Erase(t, demodata.Renshe, answer.Receipt.Index, ledger.EraseRequest)
 	if err != nil || len(again) != 1 || again[0].Result != "stale" {
 		t.Errorf("erased twice: %+v, %v", again, err)
 	}
-	n.Stop(t, demo.Renshe)
-	if n.keepsDetail(t, demo.Renshe, answer) {
+	n.Stop(t, demodata.Renshe)
+	if n.keepsDetail(t, demodata.Renshe, answer) {
 		t.Error("the requester's store holds the detail again")
 	}
-	if _, err := node.Scrub(t.Context(), n.Config(t, demo.Renshe), n.Options(demo.Renshe), readHere); err != nil {
+	if _, err := maintain.Scrub(t.Context(), n.Config(t, demodata.Renshe), n.Options(demodata.Renshe),
+		readHere); err != nil {
 		t.Error(err)
 	}
-	n.Start(t, demo.Renshe)
+	n.Start(t, demodata.Renshe)
 	n.Ready(t)
 }
 
@@ -153,7 +159,7 @@ func (n *network) erasesNothingAlone(t *testing.T, dept exchange.Dept, at uint64
 		"one signer twice":   got(half.Encode())(t),
 		"another access":     approve(dept, governance.ErasureForm{Entry: at - 1, Reason: form.Reason}, n.Now()),
 		"another reason":     approve(dept, governance.ErasureForm{Entry: at, Reason: ledger.EraseCourt}, n.Now()),
-		"another department": approve(demo.Gongan, form, n.Now()),
+		"another department": approve(demodata.Gongan, form, n.Now()),
 		"a week old":         approve(dept, form, n.Now().AddDate(0, 0, -7)),
 	} {
 		request := admin.EraseRequest{Entry: fmt.Sprint(at), Reason: form.Reason, Approval: approval}
@@ -169,24 +175,24 @@ func (n *network) erasesStaleDecisions(t *testing.T, q exchange.Question) {
 	t.Helper()
 	var once sync.Once
 	withdraw := func(dept exchange.Dept, point string) {
-		if dept == demo.Shuiwu && point == "holder-after-outbox" {
+		if dept == demodata.Shuiwu && point == "holder-after-outbox" {
 			once.Do(func() {
-				if _, err := n.Clients[demo.Renshe].Withdraw(soon(t), q.Authority, handler, "withdrawn-by-subject"); err != nil {
+				if _, err := n.Clients[demodata.Renshe].Withdraw(soon(t), q.Authority, handler, "withdrawn-by-subject"); err != nil {
 					t.Error(err)
 				}
 			})
 		}
 	}
 	n.OnCrashPoint.Store(&withdraw)
-	denied := n.ask(t, demo.Renshe, q)
+	denied := n.ask(t, demodata.Renshe, q)
 	n.OnCrashPoint.Store(nil)
 	open := func() []exchange.LedgerRow {
-		return n.rows(t, demo.Shuiwu, func(r exchange.LedgerRow) bool { return r.Open && r.Case == q.Case })
+		return n.rows(t, demodata.Shuiwu, func(r exchange.LedgerRow) bool { return r.Open && r.Case == q.Case })
 	}
 	if rows := open(); denied.Outcome != exchange.Refused || len(rows) != 2 || rows[1].Result != "stale" {
 		t.Errorf("%s, with details of %+v", denied.Outcome, rows)
 	}
-	done, err := n.Erase(t, demo.Renshe, denied.Receipt.Index, ledger.EraseError)
+	done, err := n.Erase(t, demodata.Renshe, denied.Receipt.Index, ledger.EraseError)
 	if err != nil || len(done) != 2 || done[0].Result != "committed" || done[1].Result != "committed" {
 		t.Errorf("%+v, %v", done, err)
 	}
@@ -226,7 +232,7 @@ func (n *network) keepsDetail(t *testing.T, dept exchange.Dept, a exchange.Answe
 func (n *network) provesWithoutDetail(t *testing.T, answer exchange.Answer) {
 	t.Helper()
 	trust := n.trusts(t)
-	for _, dept := range []exchange.Dept{demo.Renshe, demo.Shuiwu, demo.Weijian} {
+	for _, dept := range []exchange.Dept{demodata.Renshe, demodata.Shuiwu, demodata.Weijian} {
 		file, err := n.Clients[dept].Evidence(soon(t), answer.Receipt.Index)
 		if err != nil {
 			t.Fatalf("evidence from %s: %v", dept, err)
@@ -240,5 +246,5 @@ func (n *network) provesWithoutDetail(t *testing.T, answer exchange.Answer) {
 
 // readHere reads a database that is sound, which may be done in this process.
 func readHere(_ context.Context, path, bucket string, back bool, w io.Writer) error {
-	return node.ReadStored(path, bucket, back, w)
+	return maintain.ReadStored(path, bucket, back, w)
 }

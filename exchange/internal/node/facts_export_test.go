@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
 )
@@ -20,7 +21,7 @@ func AppendFacts(ctx context.Context, n *Node, changes []ledger.FactChange) erro
 func MarkRemovedSettings(ctx context.Context, n *Node) error { return n.restored.history.Flush(ctx) }
 
 // WatchedShares returns what a node's periodic check of deadlines reads.
-func WatchedShares(ctx context.Context, n *Node) (ShareStanding, error) {
+func WatchedShares(ctx context.Context, n *Node) (governance.ShareStanding, error) {
 	return n.publisher.WatchedShares(ctx)
 }
 

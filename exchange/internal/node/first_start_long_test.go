@@ -8,8 +8,9 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -19,27 +20,27 @@ import (
 func TestEmptyVoterWaits(t *testing.T) {
 	t.Parallel()
 	c := nodetest.NewTLS13(t)
-	c.Start(t, slices.DeleteFunc(c.All(), func(d exchange.Dept) bool { return d == demo.Gongan })...)
+	c.Start(t, slices.DeleteFunc(c.All(), func(d exchange.Dept) bool { return d == demodata.Gongan })...)
 	c.Ready(t)
 	wait.Until(t, "there is a checkpoint", func() bool {
-		_, _, err := node.Party(c.Nodes[demo.Zhujian]).Ledger.Checkpoint()
+		_, _, err := node.Party(c.Nodes[demodata.Zhujian]).Ledger.Checkpoint()
 		return err == nil
 	})
-	c.Stop(t, demo.Minzheng, demo.Zhujian)
-	c.Start(t, demo.Zhujian, demo.Gongan)
-	for _, dept := range []exchange.Dept{demo.Zhujian, demo.Gongan} {
+	c.Stop(t, demodata.Minzheng, demodata.Zhujian)
+	c.Start(t, demodata.Zhujian, demodata.Gongan)
+	for _, dept := range []exchange.Dept{demodata.Zhujian, demodata.Gongan} {
 		wait.Until(t, "doctor names the waiting voter at "+string(dept), func() bool {
-			found := node.Doctor(t.Context(), c.Site(dept).Config, c.Options(dept))
-			return slices.ContainsFunc(found, func(f node.Finding) bool {
-				return f.Reason == node.ReasonVotersWaiting && f.Value == "gongan"
+			found := maintain.Doctor(t.Context(), c.Site(dept).Config, c.Options(dept))
+			return slices.ContainsFunc(found, func(f maintain.Finding) bool {
+				return f.Reason == maintain.ReasonVotersWaiting && f.Value == "gongan"
 			})
 		})
 	}
 	wait.Until(t, "gongan refuses its vote", func() bool {
 		return bytes.Contains(c.Log.Bytes(), []byte("started without the ledger"))
 	})
-	c.Start(t, demo.Minzheng)
+	c.Start(t, demodata.Minzheng)
 	c.Ready(t)
-	c.Stop(t, demo.Minzheng)
+	c.Stop(t, demodata.Minzheng)
 	c.Ready(t) // with gongan's vote
 }

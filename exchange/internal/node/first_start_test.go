@@ -7,9 +7,11 @@ import (
 	"path/filepath"
 	"testing"
 
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
+	"xinqiao/exchange/internal/node/standby"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -17,30 +19,30 @@ import (
 func TestDataIsCreatedOnce(t *testing.T) {
 	t.Parallel()
 	c := nodetest.New(t)
-	cfg, options := c.Config(t, demo.Gongan), c.Options(demo.Gongan)
-	open := func(cfg node.Config) error {
+	cfg, options := c.Config(t, demodata.Gongan), c.Options(demodata.Gongan)
+	open := func(cfg host.Config) error {
 		h := host.New(cfg, options)
 		check(t, h.OpenIdentity())
 		return errors.Join(h.OpenStore(), h.Close(t.Context()))
 	}
-	wantLost := func(cfg node.Config) {
+	wantLost := func(cfg host.Config) {
 		t.Helper()
-		for _, err := range []error{open(cfg), node.CreateData(t.Context(), cfg, options), open(cfg)} {
-			if !errors.Is(err, host.ErrDataLost) || !node.NeedsRepair(err) {
+		for _, err := range []error{open(cfg), maintain.CreateData(t.Context(), cfg, options), open(cfg)} {
+			if !errors.Is(err, host.ErrDataLost) || !maintain.NeedsRepair(err) {
 				t.Fatalf("got %v, want ErrDataLost", err)
 			}
 		}
 	}
-	check(t, node.CreateData(t.Context(), cfg, options)) // a second join before the first start
+	check(t, maintain.CreateData(t.Context(), cfg, options)) // a second join before the first start
 	check(t, open(cfg))
-	check(t, node.CreateData(t.Context(), cfg, options)) // and after it
+	check(t, maintain.CreateData(t.Context(), cfg, options)) // and after it
 	check(t, os.Truncate(host.LedgerFile(cfg), 0))
 	wantLost(cfg)
 	check(t, os.Remove(host.LedgerFile(cfg)))
 	wantLost(cfg)
 	check(t, os.RemoveAll(cfg.Data))
 	wantLost(cfg)
-	got(node.Rejoin(cfg))(t)
+	got(maintain.Rejoin(cfg))(t)
 	check(t, open(cfg))
 
 	// A node of 0.5.0 has no record of its join until it starts.
@@ -52,13 +54,13 @@ func TestDataIsCreatedOnce(t *testing.T) {
 	if err := open(cfg); !errors.Is(err, host.ErrNoData) {
 		t.Fatalf("got %v, want ErrNoData", err)
 	}
-	check(t, node.CreateData(t.Context(), cfg, options))
+	check(t, maintain.CreateData(t.Context(), cfg, options))
 	check(t, open(cfg))
 
 	dir := filepath.Join(c.Dir, "standby")
-	at := node.Listen{Raft: "127.0.0.1:1", Peer: "127.0.0.1:2", Web: "127.0.0.1:3"}
-	got(node.SeedStandby(c.Site(demo.Gongan).Config, dir, at, node.Listen{}))(t)
-	standby := got(node.Load(filepath.Join(dir, "node.yaml")))(t)
+	at := host.Listen{Raft: "127.0.0.1:1", Peer: "127.0.0.1:2", Web: "127.0.0.1:3"}
+	got(standby.Seed(c.Site(demodata.Gongan).Config, dir, host.Local{Listen: at}))(t)
+	standby := got(host.Load(filepath.Join(dir, "node.yaml")))(t)
 	check(t, open(standby))
 	check(t, os.RemoveAll(standby.Data))
 	wantLost(standby)
@@ -67,18 +69,21 @@ func TestDataIsCreatedOnce(t *testing.T) {
 func TestCommandsWaitForStart(t *testing.T) {
 	t.Parallel()
 	c := nodetest.New(t)
-	cfg := c.Config(t, demo.Gongan)
+	cfg := c.Config(t, demodata.Gongan)
 	ctx := t.Context()
-	for name, command := range map[string]func(node.Options){
-		"backup":  func(o node.Options) { _, _ = node.Backup(ctx, cfg, node.BackupRequest{}, new(bytes.Buffer), o) },
-		"scrub":   func(o node.Options) { _, _ = node.Scrub(ctx, cfg, o, nil) },
-		"repair":  func(o node.Options) { _, _ = node.Repair(ctx, cfg, o, nil) },
-		"keys":    func(o node.Options) { _, _ = node.KeysInForce(ctx, cfg, o) },
-		"join":    func(o node.Options) { _ = node.CreateData(ctx, cfg, o) },
-		"recover": func(o node.Options) { _, _ = node.Recover(ctx, cfg, nil, o) },
+	for name, command := range map[string]func(host.Options){
+		"backup": func(o host.Options) {
+			_, _ = maintain.Backup(ctx, cfg, admin.BackupRequest{}, new(bytes.Buffer),
+				o)
+		},
+		"scrub":   func(o host.Options) { _, _ = maintain.Scrub(ctx, cfg, o, nil) },
+		"repair":  func(o host.Options) { _, _ = maintain.Repair(ctx, cfg, o, nil) },
+		"keys":    func(o host.Options) { _, _ = maintain.KeysInForce(ctx, cfg, o) },
+		"join":    func(o host.Options) { _ = maintain.CreateData(ctx, cfg, o) },
+		"recover": func(o host.Options) { _, _ = maintain.Recover(ctx, cfg, nil, o) },
 	} {
 		cfg.Data = filepath.Join(t.TempDir(), "none") // so that each command ends as soon as it has the lock
-		unlock := got(host.Lock(ctx, cfg, c.Options(demo.Gongan).Log))(t)
+		unlock := got(host.Lock(ctx, cfg, c.Options(demodata.Gongan).Log))(t)
 		done := untilItWaits(command)
 		select {
 		case <-done:

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/internal/oversight/detect"
 	"xinqiao/exchange/internal/scenario/nodetest"
@@ -26,7 +27,7 @@ func BenchmarkFlags(b *testing.B) {
 	c := nodetest.New(b)
 	c.Start(b, c.All()...)
 	c.Ready(b)
-	housing, subjects := c.Clients[demo.Zhujian], []exchange.Subject{demo.Wife(), demo.Husband()}
+	housing, subjects := c.Clients[demodata.Zhujian], []exchange.Subject{demo.Wife(), demo.Husband()}
 	questions := make(chan exchange.Question, b.N)
 	for i := 0; i < b.N; i += readsPerConsent {
 		subject, number := subjects[i/readsPerConsent%2], exchange.Case(fmt.Sprint("ZJ-", i))
@@ -40,7 +41,7 @@ func BenchmarkFlags(b *testing.B) {
 	}
 	close(questions)
 	c.Sync(b, c.All()...)
-	first := node.SearchIndex(c.Nodes[demo.Zhujian]).Next()
+	first := node.SearchIndex(c.Nodes[demodata.Zhujian]).Next()
 
 	b.ResetTimer()
 	exchanges := cpuTime(b, func() {

@@ -10,8 +10,10 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/policy/misuse"
@@ -22,7 +24,7 @@ func accomplice(i int) exchange.Operator { return exchange.Operator(fmt.Sprint("
 // editOperators replaces a text in zhujian's configuration.
 func (n *network) editOperators(t *testing.T, old, text string) {
 	t.Helper()
-	path := n.Site(demo.Zhujian).Config
+	path := n.Site(demodata.Zhujian).Config
 	config, err := os.ReadFile(path)
 	if err == nil {
 		err = os.WriteFile(path, []byte(strings.Replace(string(config), old, text, 1)), 0o600)
@@ -38,8 +40,8 @@ func (n *network) enrolAccomplices(t *testing.T) {
 		n.editOperators(t, "\noperators:\n",
 			fmt.Sprintf("\noperators:\n- {id: %s, role: case_handler}\n", accomplice(i)))
 	}
-	standing := node.Standing{Origin: n.Origin, Rules: &node.RuleStanding{}}
-	if err := n.Site(demo.Zhujian).SignRoster(nil, standing, nodetest.Now()); err != nil {
+	standing := governance.Standing{Origin: n.Origin, Rules: &governance.RuleStanding{}}
+	if err := n.Site(demodata.Zhujian).SignRoster(nil, standing, nodetest.Now()); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -68,7 +70,7 @@ func (n *network) spreadReads(t *testing.T, strangers []exchange.Subject) {
 	for i, subject := range strangers[10:35] {
 		inSystem = append(inSystem, n.readOnDuty(t, subject, exchange.Case(fmt.Sprint("ZJ-", i)), accomplice(i), ""))
 	}
-	for dept, scope := range map[exchange.Dept]string{demo.Zhujian: "system", demo.Minzheng: "department"} {
+	for dept, scope := range map[exchange.Dept]string{demodata.Zhujian: "system", demodata.Minzheng: "department"} {
 		g := n.awaitRule(t, dept, misuse.CaseSubjects, inCase...).Group
 		if g == nil || g.Scope != "case" || g.Name != "ZJ-2026-0077" || len(g.Operators) != 5 {
 			t.Errorf("%s, one case: %+v", dept, g)
@@ -80,7 +82,7 @@ func (n *network) spreadReads(t *testing.T, strangers []exchange.Subject) {
 }
 
 func (n *network) readOwnFamily(t *testing.T, self, relative exchange.Subject) {
-	socket := n.Admin(t, demo.Zhujian)
+	socket := n.Admin(t, demodata.Zhujian)
 	if _, err := admin.TagSubjects().Call(t.Context(), socket, []string{self.ID, "12345"}); err == nil ||
 		!strings.Contains(err.Error(), "line 2") {
 		t.Errorf("a mistyped number: %v", err)
@@ -91,14 +93,15 @@ func (n *network) readOwnFamily(t *testing.T, self, relative exchange.Subject) {
 	}
 	ties := fmt.Sprintf("op-1000, administrator: audit, self: %s, relatives: [%s],", tags[0], tags[1])
 	n.editOperators(t, "op-1000,", ties)
-	own := n.awaitRule(t, demo.Zhujian, misuse.OwnRecord, n.readOnDuty(t, self, "ZJ-SELF", accomplice(0), ""),
+	own := n.awaitRule(t, demodata.Zhujian, misuse.OwnRecord, n.readOnDuty(t, self, "ZJ-SELF", accomplice(0), ""),
 		n.readOnDuty(t, relative, "ZJ-KIN", accomplice(0), ""))
-	borrowed := n.awaitRule(t, demo.Zhujian, misuse.OwnRecord, n.readOnDuty(t, relative, "ZJ-KIN", accomplice(1), ""))
+	borrowed := n.awaitRule(t, demodata.Zhujian, misuse.OwnRecord, n.readOnDuty(t, relative, "ZJ-KIN", accomplice(1),
+		""))
 	if own.Reasons[0].Variant != "" || borrowed.Reasons[0].Variant != string(misuse.OfColleague) {
 		t.Errorf("own: %+v; borrowed: %+v", own, borrowed)
 	}
 
-	cfg, _ := node.ReviewConfigs(n.Nodes[demo.Zhujian])
+	cfg, _ := node.ReviewConfigs(n.Nodes[demodata.Zhujian])
 	if err := cfg.Staff.Remember(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -107,7 +110,7 @@ func (n *network) readOwnFamily(t *testing.T, self, relative exchange.Subject) {
 		!strings.Contains(err, `"nobody"`) {
 		t.Errorf("declarations that match nothing: %v", err)
 	}
-	d := node.Detector(n.Nodes[demo.Zhujian])
+	d := node.Detector(n.Nodes[demodata.Zhujian])
 	flags, _, err := d.Flags(t.Context(), exchange.FlagQuery{Operator: accomplice(0)})
 	if err != nil || len(flags) < 3 {
 		t.Fatalf("want the operator's own flag and those of two groups: %+v, %v", flags, err)
@@ -119,7 +122,7 @@ func (n *network) readOwnFamily(t *testing.T, self, relative exchange.Subject) {
 		}
 	}
 	n.editOperators(t, "nobody,", "nobody, relatives: ['"+relative.ID+"'],")
-	if _, err := node.Load(n.Site(demo.Zhujian).Config); err == nil || strings.Contains(err.Error(), relative.ID) {
+	if _, err := host.Load(n.Site(demodata.Zhujian).Config); err == nil || strings.Contains(err.Error(), relative.ID) {
 		t.Errorf("a number instead of a tag: %v", err)
 	}
 }
@@ -132,6 +135,6 @@ func (n *network) readDaily(t *testing.T, victim exchange.Subject) {
 		entries = append(entries,
 			n.readOnDuty(t, victim, exchange.Case(fmt.Sprint("ZJ-DAY-", day)), accomplice(day), ""))
 	}
-	n.awaitRule(t, demo.Zhujian, misuse.Rereads, entries...)
-	n.awaitRule(t, demo.Minzheng, misuse.Rereads, entries...)
+	n.awaitRule(t, demodata.Zhujian, misuse.Rereads, entries...)
+	n.awaitRule(t, demodata.Minzheng, misuse.Rereads, entries...)
 }

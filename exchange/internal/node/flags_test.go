@@ -15,7 +15,9 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
@@ -26,22 +28,22 @@ import (
 func TestFlagsAtBothParties(t *testing.T) {
 	t.Parallel()
 	n := found(t)
-	n.Configure = func(c *node.Config) { // tests run at any speed
+	n.Configure = func(c *host.Config) { // tests run at any speed
 		c.Flags = misuse.Thresholds{SubjectsPerTenMinutes: 12}
 		giveEndpoints(c)
 	}
 	n.enrolEndpointOperators(t)
 	n.enrolAccomplices(t)
 	giveUnits(t, n)
-	n.Start(t, demo.Gongan, demo.Minzheng, demo.Renshe, demo.Zhujian, demo.Weijian)
+	n.Start(t, demodata.Gongan, demodata.Minzheng, demodata.Renshe, demodata.Zhujian, demodata.Weijian)
 	n.Ready(t)
 	people, err := demo.People()
 	if err != nil {
 		t.Fatal(err)
 	}
-	strangers, parties := people.Subjects()[100:], []exchange.Dept{demo.Zhujian, demo.Minzheng}
+	strangers, parties := people.Subjects()[100:], []exchange.Dept{demodata.Zhujian, demodata.Minzheng}
 	for _, rule := range misuse.Rules() {
-		n.awaitOpenFlags(t, demo.Minzheng, rule, 0)
+		n.awaitOpenFlags(t, demodata.Minzheng, rule, 0)
 	}
 
 	var run []uint64
@@ -50,43 +52,43 @@ func TestFlagsAtBothParties(t *testing.T) {
 	}
 	for _, dept := range parties {
 		f := n.awaitFlag(t, dept, run)
-		if f.Rule != string(misuse.BulkReads) || f.Department != demo.Zhujian || f.Operator != handler ||
+		if f.Rule != string(misuse.BulkReads) || f.Department != demodata.Zhujian || f.Operator != handler ||
 			!slices.Equal(f.Batches, []exchange.FlagBatch{{Supervisor: "op-0601", Entries: 40}}) {
 			t.Errorf("%s: %+v", dept, f)
 		}
 		n.awaitOpenFlags(t, dept, misuse.BulkReads, 1)
 	}
-	n.awaitOpenFlags(t, demo.Renshe, misuse.BulkReads, 0)
+	n.awaitOpenFlags(t, demodata.Renshe, misuse.BulkReads, 0)
 
-	muted := n.awaitFlag(t, demo.Zhujian, run)
-	err = node.Detector(n.Nodes[demo.Zhujian]).Mute(t.Context(), "audit", muted.ID, "known",
+	muted := n.awaitFlag(t, demodata.Zhujian, run)
+	err = node.Detector(n.Nodes[demodata.Zhujian]).Mute(t.Context(), "audit", muted.ID, "known",
 		nodetest.Now().Add(time.Hour))
 	if err != nil {
 		t.Fatal(err)
 	}
-	muted = n.awaitFlag(t, demo.Zhujian, run)
-	n.Stop(t, demo.Zhujian)
-	if _, err := n.Erase(t, demo.Minzheng, run[0], ledger.EraseCourt); err != nil {
+	muted = n.awaitFlag(t, demodata.Zhujian, run)
+	n.Stop(t, demodata.Zhujian)
+	if _, err := n.Erase(t, demodata.Minzheng, run[0], ledger.EraseCourt); err != nil {
 		t.Fatal(err)
 	}
-	n.Start(t, demo.Zhujian)
+	n.Start(t, demodata.Zhujian)
 	n.Ready(t)
-	n.awaitFlag(t, demo.Minzheng, run[1:])
-	restarted := n.awaitFlag(t, demo.Zhujian, run[1:])
+	n.awaitFlag(t, demodata.Minzheng, run[1:])
+	restarted := n.awaitFlag(t, demodata.Zhujian, run[1:])
 	if restarted.ID != muted.ID || restarted.State != exchange.FlagMuted || !cmp.Equal(restarted.Mutes, muted.Mutes) {
 		t.Errorf("before the restart %+v, after it %+v", muted, restarted)
 	}
 
 	urgent := []uint64{n.readInEmergency(t)}
-	for _, dept := range []exchange.Dept{demo.Weijian, demo.Gongan} {
+	for _, dept := range []exchange.Dept{demodata.Weijian, demodata.Gongan} {
 		if f := n.awaitFlag(t, dept, urgent); f.Rule != string(misuse.Emergency) {
 			t.Errorf("%s: %+v", dept, f)
 		}
 	}
-	if _, err := n.Erase(t, demo.Gongan, urgent[0], ledger.EraseCourt); err != nil {
+	if _, err := n.Erase(t, demodata.Gongan, urgent[0], ledger.EraseCourt); err != nil {
 		t.Fatal(err)
 	}
-	if f := n.awaitFlag(t, demo.Weijian, nil); f.Operator != "" || f.State != exchange.FlagClosed {
+	if f := n.awaitFlag(t, demodata.Weijian, nil); f.Operator != "" || f.State != exchange.FlagClosed {
 		t.Errorf("after the erasure: %+v", f)
 	}
 
@@ -128,27 +130,28 @@ func (n *network) readOnDuty(t *testing.T, subject exchange.Subject, number exch
 	t.Helper()
 	covered := form(subject, number, 1).Covered
 	covered.NotAfter = n.Now().Add(72 * time.Hour)
-	duty, err := n.Clients[demo.Zhujian].RegisterDuty(soon(t), client.NewKey(), exchange.DutyForm{
+	duty, err := n.Clients[demodata.Zhujian].RegisterDuty(soon(t), client.NewKey(), exchange.DutyForm{
 		Covered: covered, Statutes: housingStatutes()})
 	if err != nil {
 		t.Fatal(err)
 	}
 	q := question(subject, number, duty.ID)
 	q.Operator, q.Supervisor = operator, supervisor
-	return n.ask(t, demo.Zhujian, q).Receipt.Index
+	return n.ask(t, demodata.Zhujian, q).Receipt.Index
 }
 
 func (n *network) readInEmergency(t *testing.T) uint64 {
 	t.Helper()
-	covered := exchange.Covered{Provider: demo.Gongan, Subject: demo.Husband(), Matter: "000723009000", Case: "JJ-1",
+	covered := exchange.Covered{Provider: demodata.Gongan, Subject: demo.Husband(), Matter: "000723009000",
+		Case:     "JJ-1",
 		Purposes: []exchange.Purpose{"emergency-care"}, NotAfter: nodetest.Now().Add(time.Hour), MaxReads: 1,
-		Views: []exchange.ItemView{{Item: demo.HouseholdRecord, View: value("name")}}}
-	basis, err := n.Clients[demo.Weijian].Declare(soon(t), client.NewKey(), exchange.EmergencyForm{Covered: covered,
+		Views: []exchange.ItemView{{Item: demodata.HouseholdRecord, View: value("name")}}}
+	basis, err := n.Clients[demodata.Weijian].Declare(soon(t), client.NewKey(), exchange.EmergencyForm{Covered: covered,
 		Incident: "120-1", Reason: "unconscious", Officer: handler, Second: reviewer})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return n.ask(t, demo.Weijian, exchange.Question{Holder: demo.Gongan, Item: demo.HouseholdRecord,
+	return n.ask(t, demodata.Weijian, exchange.Question{Holder: demodata.Gongan, Item: demodata.HouseholdRecord,
 		Subject: covered.Subject, Purpose: covered.Purposes[0], Matter: covered.Matter, Case: covered.Case,
 		Operator: handler, Authority: basis.ID, Views: []exchange.View{value("name")}}).Receipt.Index
 }

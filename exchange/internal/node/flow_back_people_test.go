@@ -17,8 +17,9 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/query"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/ledger"
 	"xinqiao/policy/misuse"
@@ -38,23 +39,23 @@ func (f *flowBack) mentioned(t *testing.T) {
 	path := filepath.Join(f.exports, "recipients.csv")
 	check(t, os.WriteFile(path, []byte(text), 0o600))
 	check(t, os.WriteFile(path+".sm3", fmt.Appendf(nil, "%x\n", gm.Emmansun().Sum([]byte(text))), 0o600))
-	check(t, node.Detector(f.Nodes[demo.Minzheng]).Watch(t.Context(), "security", spouse.ID, "证人"))
-	tags := got(admin.TagSubjects().Call(t.Context(), f.Admin(t, demo.Zhujian), []string{child.ID}))(t)
+	check(t, node.Detector(f.Nodes[demodata.Minzheng]).Watch(t.Context(), "security", spouse.ID, "证人"))
+	tags := got(admin.TagSubjects().Call(t.Context(), f.Admin(t, demodata.Zhujian), []string{child.ID}))(t)
 	n.editOperators(t, "\noperators:\n", "\noperators:\n- {id: op-0417, role: reviewer, relatives: ["+tags[0]+"]}\n")
 	answer := f.request(t)
 	f.file(t, answer)
 	entry := answer.Receipt.Index
 
-	n.awaitRule(t, demo.Minzheng, misuse.WatchListed, entry)
-	n.awaitRule(t, demo.Zhujian, misuse.OwnRecord, entry)
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
+	n.awaitRule(t, demodata.Minzheng, misuse.WatchListed, entry)
+	n.awaitRule(t, demodata.Zhujian, misuse.OwnRecord, entry)
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
 		reasons := n.awaitRule(t, dept, misuse.Children, entry).Reasons
 		if !slices.ContainsFunc(reasons, func(r exchange.FlagReason) bool { return r.Observed == 2 && r.Base == 5 }) {
 			t.Errorf("%s: %+v, want children in 2 of 5 rows", dept, reasons)
 		}
 		var disclosure bytes.Buffer
-		got(f.Nodes[dept].Disclose(soon(t), began, &disclosure))(t)
-		audit := node.NewAudit(n.trusts(t), gm.Emmansun(), n.opener(t))
+		got(f.Nodes[dept].Query().Disclose(soon(t), admin.Principal{}, began, &disclosure))(t)
+		audit := query.NewAudit(n.trusts(t), gm.Emmansun(), n.opener(t))
 		check(t, audit.Add(&disclosure))
 		for subject, want := range map[string]int{spouse.ID: 1, child.ID: 1, recipient(50_001).ID: 0} {
 			q := exchange.LedgerQuery{Subject: subject}
@@ -69,7 +70,7 @@ func (f *flowBack) mentioned(t *testing.T) {
 		}
 		// The requester has not downloaded one of the earlier tables.
 		unindexed := audit.ReportFor(exchange.LedgerQuery{Subject: spouse.ID, To: nodetest.Now()}).Unindexed
-		if len(unindexed) != map[exchange.Dept]int{demo.Zhujian: 1}[dept] {
+		if len(unindexed) != map[exchange.Dept]int{demodata.Zhujian: 1}[dept] {
 			t.Errorf("%s has disclosed no index of %v", dept, unindexed)
 		}
 	}
@@ -81,10 +82,11 @@ func (f *flowBack) mentioned(t *testing.T) {
 	// Like a restored node, the requester has no index of this delivery.
 	receipt := f.request(t).Receipt
 	id := got(ledger.ParseID(receipt.Entry))(t)
-	check(t, node.Deliveries(f.Nodes[demo.Zhujian]).Recover(demo.Minzheng, id, func(part uint32) ([]byte, error) {
-		return node.Deliveries(f.Nodes[demo.Minzheng]).Part(demo.Minzheng, id, part)
+	check(t, node.Deliveries(f.Nodes[demodata.Zhujian]).Recover(demodata.Minzheng, id, func(part uint32) ([]byte,
+		error) {
+		return node.Deliveries(f.Nodes[demodata.Minzheng]).Part(demodata.Minzheng, id, part)
 	}))
-	n.awaitRule(t, demo.Zhujian, misuse.Children, receipt.Index)
+	n.awaitRule(t, demodata.Zhujian, misuse.Children, receipt.Index)
 }
 
 // auditor returns a browser in which a department's audit administrator has logged in to the console.
@@ -106,8 +108,8 @@ func pageOf(t *testing.T) func(*http.Response, error) string {
 
 // showsTable reads a table's entry, and the timeline of a person in it, in the console.
 func (f *flowBack) showsTable(t *testing.T, entry uint64, person exchange.Subject) {
-	site := f.Site(demo.Zhujian)
-	browser, read := f.auditor(t, demo.Zhujian), pageOf(t)
+	site := f.Site(demodata.Zhujian)
+	browser, read := f.auditor(t, demodata.Zhujian), pageOf(t)
 	page := read(browser.Get(fmt.Sprint(site.URL, "/console/entries/", entry)))
 	for text, want := range map[string]bool{"整张数据表": true, "保存期限": true, "未成年人：": false, `id="timeline"`: false} {
 		if strings.Contains(page, text) != want {

@@ -23,7 +23,9 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/internal/supply/source/department"
@@ -91,36 +93,37 @@ func startFlowBack(t testing.TB, beforeStart ...func(testing.TB, *flowBack)) *fl
 	f.export(t, flowBackRows, divisionOf)
 	f.tables = map[exchange.Item]export.Table{recipients: {About: exchange.Area, File: "recipients.csv",
 		Fields: map[exchange.Field]string{"division": "区划", "citizen_no": "身份证号", "name": "姓名", "since": "起始日期"}}}
-	f.Configure = func(c *node.Config) {
-		if c.Department == demo.Minzheng {
+	f.Configure = func(c *host.Config) {
+		if c.Department == demodata.Minzheng {
 			c.Sources = map[string]department.Config{"exports": {Tables: &export.Config{Dir: f.exports,
 				Items: f.tables}}}
 		}
 	}
-	examples, holder := filepath.Join("..", "..", "..", "deploy", "examples", "flow-back"), f.Config(t, demo.Minzheng)
+	examples, holder := filepath.Join("..", "..", "..", "deploy", "examples", "flow-back"),
+		f.Config(t, demodata.Minzheng)
 	var item exchange.CatalogueItem
 	check(t, json.Unmarshal(mustRead(t, filepath.Join(examples, "item.json")), &item))
-	catalogue := got(json.Marshal(append(demo.Catalogue(demo.Minzheng), item)))(t)
+	catalogue := got(json.Marshal(append(demodata.Catalogue(demodata.Minzheng), item)))(t)
 	check(t, os.WriteFile(holder.Catalogue, catalogue, 0o600))
 	for _, configure := range beforeStart {
 		configure(t, f)
 	}
 	f.Start(t, f.All()...)
 	f.Ready(t)
-	f.logins, f.network, f.accesses = node.CitizenServices(f.Nodes[demo.Renshe])
+	f.logins, f.network, f.accesses = node.CitizenServices(f.Nodes[demodata.Renshe])
 
 	rule := mustRead(t, filepath.Join(examples, "rule.yaml"))
 	check(t, os.WriteFile(filepath.Join(holder.Rules, "flow-back.yaml"), rule, 0o600))
-	check(t, f.Site(demo.Minzheng).SignRules(got(f.Nodes[demo.Minzheng].RuleStanding(t.Context()))(t), nodetest.Now()))
-	got(f.Nodes[demo.Minzheng].Publish(t.Context()))(t)
+	check(t, f.Site(demodata.Minzheng).SignRules(got(f.Nodes[demodata.Minzheng].Publisher().RuleStanding(t.Context()))(t), nodetest.Now()))
+	got(f.Nodes[demodata.Minzheng].Publisher().Publish(t.Context()))(t)
 	f.Sync(t, f.All()...)
-	f.q = exchange.Question{Holder: demo.Minzheng, Item: recipients, Operator: "op-0417", Case: "ZJ-FLOW-BACK",
-		Subject: exchange.Subject{Kind: exchange.Area, ID: ownArea}, Purpose: demo.StoryPurpose,
+	f.q = exchange.Question{Holder: demodata.Minzheng, Item: recipients, Operator: "op-0417", Case: "ZJ-FLOW-BACK",
+		Subject: exchange.Subject{Kind: exchange.Area, ID: ownArea}, Purpose: demodata.StoryPurpose,
 		Matter: demo.StoryMatter,
 		Views:  []exchange.View{value("citizen_no"), value("division"), value("name"), value("since")}}
 	(&network{f.Cluster}).share(t, f.q)
 	f.Sync(t, f.All()...)
-	f.q.Authority = got(f.Clients[demo.Zhujian].RegisterDuty(t.Context(), client.NewKey(), dutyFor(f.q)))(t).ID
+	f.q.Authority = got(f.Clients[demodata.Zhujian].RegisterDuty(t.Context(), client.NewKey(), dutyFor(f.q)))(t).ID
 	return f
 }
 
@@ -136,7 +139,7 @@ func dutyFor(q exchange.Question) exchange.DutyForm {
 
 func (f *flowBack) request(t testing.TB) exchange.Answer {
 	t.Helper()
-	a := got(f.Clients[demo.Zhujian].Ask(t.Context(), client.NewKey(), f.q))(t)
+	a := got(f.Clients[demodata.Zhujian].Ask(t.Context(), client.NewKey(), f.q))(t)
 	if a.Outcome != exchange.Allowed || a.Manifest == nil {
 		t.Fatalf("%+v", a)
 	}
@@ -147,11 +150,11 @@ func (f *flowBack) request(t testing.TB) exchange.Answer {
 func (f *flowBack) file(t *testing.T, a exchange.Answer) ([][]string, exchange.Annotation) {
 	t.Helper()
 	var zipped bytes.Buffer
-	got(f.Clients[demo.Zhujian].File(t.Context(), a.ID, exchange.TableField, 0, &zipped))(t)
+	got(f.Clients[demodata.Zhujian].File(t.Context(), a.ID, exchange.TableField, 0, &zipped))(t)
 	archive := got(zip.NewReader(bytes.NewReader(zipped.Bytes()), int64(zipped.Len())))(t)
 	read := func(name string) []byte { return got(io.ReadAll(got(archive.Open(name))(t)))(t) }
 	text := read("original.csv")
-	signed := got(admin.CheckCopy().Call(t.Context(), f.Admin(t, demo.Zhujian),
+	signed := got(admin.CheckCopy().Call(t.Context(), f.Admin(t, demodata.Zhujian),
 		admin.CopyAct{Signed: read("annotation.signed"), File: fmt.Sprintf("%x", gm.Emmansun().Sum(text))}))(t)
 	return got(csv.NewReader(bytes.NewReader(text)).ReadAll())(t), signed
 }
@@ -198,7 +201,7 @@ func (f *flowBack) complete(t *testing.T) {
 	if part.Count() < 2 {
 		t.Errorf("the file has only %d bytes", part.Size)
 	}
-	(&network{f.Cluster}).certified(t, demo.Zhujian, f.first, "Table: A file that is not enclosed", part.Hash)
+	(&network{f.Cluster}).certified(t, demodata.Zhujian, f.first, "Table: A file that is not enclosed", part.Hash)
 }
 
 // deliveriesTo returns the entries on a person's list, which must be complete.
@@ -223,7 +226,7 @@ func (f *flowBack) listed(t *testing.T) {
 			t.Errorf("row %d: got the entries %v, want %v", n, have, want)
 		}
 	}
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
 		if have := got(node.Deliveries(f.Nodes[dept]).About(t.Context(),
 			[]string{recipient(0).ID}))(t); len(have) != 1 {
 			t.Errorf("%s has indexed the person in %v", dept, have)
@@ -234,7 +237,7 @@ func (f *flowBack) listed(t *testing.T) {
 func (f *flowBack) chained(t *testing.T) {
 	f.export(t, 5, divisionOf)
 	shrunk := admin.SourceAcceptance{Item: recipients, Rows: 5}
-	got(admin.AcceptSource().Call(t.Context(), f.Admin(t, demo.Minzheng), shrunk))(t)
+	got(admin.AcceptSource().Call(t.Context(), f.Admin(t, demodata.Minzheng), shrunk))(t)
 	next := f.request(t)
 	if m := next.Manifest; m.Previous != f.first.Receipt.Entry || m.Rows != 3 {
 		t.Errorf("%+v", m)
@@ -253,7 +256,7 @@ func (f *flowBack) rejudged(t *testing.T) {
 	trustPath := filepath.Join(f.Dir, "trust.json")
 	var file []byte
 	wait.For(t, "the entry is cosigned", func() (err error) {
-		file, err = f.Clients[demo.Zhujian].Evidence(t.Context(), f.first.Receipt.Index)
+		file, err = f.Clients[demodata.Zhujian].Evidence(t.Context(), f.first.Receipt.Index)
 		return err
 	})
 	got(verify.Run(file, got(verify.ParseTrust(mustRead(t, trustPath)))(t), rejudge.New()))(t)
@@ -261,7 +264,7 @@ func (f *flowBack) rejudged(t *testing.T) {
 }
 
 func (f *flowBack) refused(t *testing.T) {
-	api := f.Clients[demo.Zhujian]
+	api := f.Clients[demodata.Zhujian]
 	for cause, change := range map[string]func(*exchange.Question){
 		"which is " + ownArea: func(q *exchange.Question) { q.Subject.ID = "990200" },
 		"six-digit":           func(q *exchange.Question) { q.Subject.ID = "9901" },
@@ -295,13 +298,14 @@ func (f *flowBack) confidential(t *testing.T) {
 }
 
 func (f *flowBack) erased(t *testing.T) {
-	got(f.Erase(t, demo.Minzheng, f.first.Receipt.Index, ledger.EraseCourt))(t)
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
+	got(f.Erase(t, demodata.Minzheng, f.first.Receipt.Index, ledger.EraseCourt))(t)
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
 		wait.Until(t, "the index is gone at "+string(dept), func() bool {
 			return len(got(node.Deliveries(f.Nodes[dept]).About(t.Context(), []string{recipient(10).ID}))(t)) == 0
 		})
 	}
-	if _, err := f.Clients[demo.Zhujian].File(t.Context(), f.first.ID, exchange.TableField, 0, io.Discard); err == nil {
+	if _, err := f.Clients[demodata.Zhujian].File(t.Context(), f.first.ID, exchange.TableField, 0,
+		io.Discard); err == nil {
 		t.Error("the table can still be downloaded")
 	}
 }
@@ -324,7 +328,7 @@ func BenchmarkFlowBack(b *testing.B) {
 		f.export(b, rows, oneDistrict)
 		b.StartTimer()
 		a := f.request(b)
-		size := got(f.Clients[demo.Zhujian].File(b.Context(), a.ID, exchange.TableField, 0, io.Discard))(b)
+		size := got(f.Clients[demodata.Zhujian].File(b.Context(), a.ID, exchange.TableField, 0, io.Discard))(b)
 		if a.Manifest.Rows != rows {
 			b.Fatalf("%+v", a.Manifest)
 		}

@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger/checkpoint"
@@ -24,10 +25,10 @@ import (
 func TestByzantineFork(t *testing.T) {
 	t.Parallel()
 	n := grow(t)
-	bad := n.turn(t, demo.Weijian)
+	bad := n.turn(t, demodata.Weijian)
 	var note checkpoint.Note
 	wait.Until(t, "the department's signature is under a checkpoint", func() bool {
-		text, err := n.Clients[demo.Minzheng].Checkpoint(soon(t))
+		text, err := n.Clients[demodata.Minzheng].Checkpoint(soon(t))
 		if err == nil {
 			note, err = checkpoint.Parse([]byte(text))
 		}
@@ -46,7 +47,8 @@ func TestByzantineFork(t *testing.T) {
 		t.Fatal(err)
 	}
 	lie.Cosignatures = []checkpoint.Cosignature{c}
-	if err := bad.client.Publish(t.Context(), demo.Minzheng, lie.Encode()); exchange.KindOf(err) != exchange.Forged {
+	if err := bad.client.Publish(t.Context(), demodata.Minzheng,
+		lie.Encode()); exchange.KindOf(err) != exchange.Forged {
 		t.Errorf("a head that one department signed: %v", err)
 	}
 	text, err := os.ReadFile(filepath.Join(n.Dir, "trust.json"))
@@ -81,7 +83,7 @@ func TestByzantineFork(t *testing.T) {
 		})
 	}
 	consent := n.consent(t, form(demo.Wife(), "ZJ-FORK", 5))
-	if a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-FORK", consent.ID)); a.Outcome != exchange.Allowed {
+	if a := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-FORK", consent.ID)); a.Outcome != exchange.Allowed {
 		t.Errorf("the exchange does not go on: %s for %v", a.Outcome, a.Reasons)
 	}
 	atLiar := `","department":"` + string(bad.dept) + `"`

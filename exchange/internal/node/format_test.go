@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/governance"
 )
 
 // TestFormat pins the genesis file, in both directions. What it says of its
@@ -15,13 +15,13 @@ func TestFormat(t *testing.T) {
 	t.Parallel()
 	const want = `{"format":"xinqiao-genesis/1","origin":"city.gov.example/ledger","root":"one","authoritySign":"two",` +
 		`"authorityEnc":"three","frames":["++8=","AQ=="]}`
-	g := node.Genesis{Format: "xinqiao-genesis/1", Origin: "city.gov.example/ledger", Root: "one", AuthoritySign: "two", AuthorityEnc: "three",
+	g := governance.Genesis{Format: "xinqiao-genesis/1", Origin: "city.gov.example/ledger", Root: "one", AuthoritySign: "two", AuthorityEnc: "three",
 		Frames: [][]byte{{0xfb, 0xef}, {1}}}
 	got, err := json.Marshal(g)
 	if err != nil || string(got) != want {
 		t.Errorf("written as\n%s, %v, and was\n%s", got, err, want)
 	}
-	var back node.Genesis
+	var back governance.Genesis
 	if err := json.Unmarshal([]byte(want), &back); err != nil || !cmp.Equal(back, g) {
 		t.Errorf("read as %+v, %v", back, err)
 	}

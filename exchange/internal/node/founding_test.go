@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -26,7 +26,7 @@ func TestAdmissionDecidesNothing(t *testing.T) {
 			os.WriteFile(filepath.Join(dir, "zhujian", "admission.yaml"), []byte(own), 0o600)); err != nil {
 			t.Fatal(err)
 		}
-		_, err := node.ReadCharter(filepath.Join(dir, "charter.yaml"), nodetest.Now())
+		_, err := governance.ReadCharter(filepath.Join(dir, "charter.yaml"), nodetest.Now())
 		return err
 	}
 	// What is taken over lets the reading go on, to the root that is not there.

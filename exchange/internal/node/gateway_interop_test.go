@@ -22,7 +22,8 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/internal/server"
 )
@@ -46,7 +47,7 @@ func TestOutsideClients(t *testing.T) {
 // gateway is nginx in front of Zhujian's node and of the portal.
 type gateway struct {
 	web, portal, dir string
-	configure        func(*node.Config)
+	configure        func(*host.Config)
 }
 
 const gatewayName = "xinqiao.zhujian.example"
@@ -56,7 +57,7 @@ func newGateway(t *testing.T, n *network) *gateway {
 		t.Skip("openssl is not installed")
 	}
 	g := &gateway{dir: t.TempDir()}
-	var systems []node.System
+	var systems []host.System
 	for name, key := range map[string]string{"p256": "ec -pkeyopt ec_paramgen_curve:P-256", "sm2": "sm2 -sm3"} {
 		args := fmt.Sprintf("req -x509 -nodes -subj /CN=%[1]s -out %[1]s.pem -keyout %[1]s.key -newkey %s", name, key)
 		cmd := exec.Command("openssl", strings.Fields(args)...)
@@ -64,17 +65,17 @@ func newGateway(t *testing.T, n *network) *gateway {
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
-		systems = append(systems, node.System{Name: name, Certificates: []string{g.file(name + ".pem")},
-			Scopes: []server.Scope{server.ScopeCatalogue}, Expires: n.Config(t, demo.Zhujian).Systems[0].Expires})
+		systems = append(systems, host.System{Name: name, Certificates: []string{g.file(name + ".pem")},
+			Scopes: []server.Scope{server.ScopeCatalogue}, Expires: n.Config(t, demodata.Zhujian).Systems[0].Expires})
 	}
 	if err := os.WriteFile(g.file("ca.pem"), n.WebCA, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	cfg := n.Config(t, demo.Zhujian)
-	g.web, g.portal = e2etest.Nginx{Web: cfg.Listen.Web, Portal: n.Config(t, demo.Renshe).Listen.Portal,
+	cfg := n.Config(t, demodata.Zhujian)
+	g.web, g.portal = e2etest.Nginx{Web: cfg.Listen.Web, Portal: n.Config(t, demodata.Renshe).Listen.Portal,
 		Cert: cfg.Web.Cert, Key: cfg.Web.Key, WebCA: g.file("ca.pem"), ClientsCA: g.file("p256.pem")}.Start(t)
-	g.configure = func(c *node.Config) {
-		if c.TrustedProxies = []string{e2etest.NginxSource}; c.Department == demo.Zhujian {
+	g.configure = func(c *host.Config) {
+		if c.TrustedProxies = []string{e2etest.NginxSource}; c.Department == demodata.Zhujian {
 			c.Web.MinTLS, c.Web.ProxyHost, c.Web.ProxyCertHeader = "1.2", gatewayName, "X-Client-Cert"
 			c.Systems = append(c.Systems, systems...)
 		}
@@ -133,9 +134,10 @@ func (v visitor) expect(t *testing.T, status int, address, form string, header .
 
 func (g *gateway) api(t *testing.T, n *network) {
 	v := n.visitor(t, "127.0.0.3")
-	stream := v.send(t, g.web+"/api/v1/events/stream", "", "Authorization", "Bearer "+n.Site(demo.Zhujian).Token)
+	stream := v.send(t, g.web+"/api/v1/events/stream", "", "Authorization", "Bearer "+n.Site(demodata.Zhujian).Token)
 	consent := n.consent(t, form(demo.Wife(), "ZJ-STREAM", 5))
-	if _, err := n.Clients[demo.Zhujian].Withdraw(soon(t), consent.ID, handler, "withdrawn-by-subject"); err != nil {
+	if _, err := n.Clients[demodata.Zhujian].Withdraw(soon(t), consent.ID, handler,
+		"withdrawn-by-subject"); err != nil {
 		t.Fatal(err)
 	}
 	for lines := bufio.NewScanner(stream.Body); !strings.Contains(lines.Text(), consent.ID); {
@@ -153,7 +155,7 @@ func (g *gateway) certificates(t *testing.T, n *network) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	proxied, direct := g.web+"/api/v1/catalogue", n.Site(demo.Zhujian).URL+"/api/v1/catalogue"
+	proxied, direct := g.web+"/api/v1/catalogue", n.Site(demodata.Zhujian).URL+"/api/v1/catalogue"
 	for _, address := range []string{proxied, direct} {
 		n.visitor(t, "127.0.0.3", own).expect(t, http.StatusOK, address, "")
 	}
@@ -171,7 +173,7 @@ func (g *gateway) certificates(t *testing.T, n *network) {
 
 func (g *gateway) console(t *testing.T, n *network) {
 	const forged = "203.0.113.9"
-	site, officer := n.Site(demo.Zhujian), n.visitor(t, "127.0.0.4")
+	site, officer := n.Site(demodata.Zhujian), n.visitor(t, "127.0.0.4")
 	for from, address := range map[string]string{"127.0.0.5": g.web, "127.0.0.6": site.URL} {
 		n.visitor(t, from).expect(t, http.StatusForbidden, address+"/console/login", "code=x",
 			"X-Forwarded-For", forged)
@@ -220,8 +222,8 @@ func tlsVersions(t *testing.T, n *network) {
 		version, suite uint16
 		accepted       bool
 	}{
-		{demo.Zhujian, tls.VersionTLS12, gcm, true}, {demo.Zhujian, tls.VersionTLS12, cbc, false},
-		{demo.Zhujian, tls.VersionTLS11, cbc, false}, {demo.Minzheng, tls.VersionTLS12, gcm, false},
+		{demodata.Zhujian, tls.VersionTLS12, gcm, true}, {demodata.Zhujian, tls.VersionTLS12, cbc, false},
+		{demodata.Zhujian, tls.VersionTLS11, cbc, false}, {demodata.Minzheng, tls.VersionTLS12, gcm, false},
 	} {
 		config := n.HTTP.Transport.(*http.Transport).TLSClientConfig.Clone()
 		config.MinVersion, config.MaxVersion, config.CipherSuites = c.version, c.version, []uint16{c.suite}

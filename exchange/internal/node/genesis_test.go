@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"xinqiao/crypto/canon"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/ledger"
 )
 
@@ -22,14 +22,17 @@ func TestGenesisIsSigned(t *testing.T) {
 		t.Fatal(err)
 	}
 	path := filepath.Join(t.TempDir(), "genesis.json")
-	for what, change := range map[string]func(*node.Genesis, *ledger.Frame){
-		"as it is":            func(*node.Genesis, *ledger.Frame) {},
-		"a member taken out":  func(_ *node.Genesis, f *ledger.Frame) { f.Entries = f.Entries[:len(f.Entries)-1] },
-		"entries exchanged":   func(_ *node.Genesis, f *ledger.Frame) { f.Entries[2], f.Entries[4] = f.Entries[4], f.Entries[2] },
-		"another's signature": func(_ *node.Genesis, f *ledger.Frame) { f.Sig[3] ^= 1 },
-		"another origin":      func(g *node.Genesis, _ *ledger.Frame) { g.Origin = "evil.example/ledger" },
+	for what, change := range map[string]func(*governance.Genesis, *ledger.Frame){
+		"as it is": func(*governance.Genesis, *ledger.Frame) {},
+		"a member taken out": func(_ *governance.Genesis,
+			f *ledger.Frame) {
+			f.Entries = f.Entries[:len(f.Entries)-1]
+		},
+		"entries exchanged":   func(_ *governance.Genesis, f *ledger.Frame) { f.Entries[2], f.Entries[4] = f.Entries[4], f.Entries[2] },
+		"another's signature": func(_ *governance.Genesis, f *ledger.Frame) { f.Sig[3] ^= 1 },
+		"another origin":      func(g *governance.Genesis, _ *ledger.Frame) { g.Origin = "evil.example/ledger" },
 	} {
-		var g node.Genesis
+		var g governance.Genesis
 		var f ledger.Frame
 		if err := json.Unmarshal(raw, &g); err != nil {
 			t.Fatal(err)
@@ -42,7 +45,7 @@ func TestGenesisIsSigned(t *testing.T) {
 		if err := g.Write(path); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := node.ReadGenesis(path); (err == nil) != (what == "as it is") {
+		if _, err := governance.ReadGenesis(path); (err == nil) != (what == "as it is") {
 			t.Errorf("%s: %v", what, err)
 		}
 	}

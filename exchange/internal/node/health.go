@@ -13,32 +13,8 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/node/health"
 	"xinqiao/exchange/internal/node/host"
-	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/node/status"
 	"xinqiao/ledger"
-)
-
-// Reasons of Doctor's findings about expiry, membership, quorums and the standby.
-const (
-	ReasonExpiry      = maintain.ReasonExpiry
-	ReasonCertHost    = maintain.ReasonCertHost
-	ReasonWithdrawn   = maintain.ReasonWithdrawn
-	ReasonRejected    = maintain.ReasonRejected
-	ReasonNoWitnesses = maintain.ReasonNoWitnesses
-	ReasonNoTolerance = maintain.ReasonNoTolerance
-	ReasonUnpaired    = maintain.ReasonUnpaired
-	ReasonStandby     = maintain.ReasonStandby
-	ReasonConfigWrite = maintain.ReasonConfigWrite
-)
-
-// Reasons of Doctor's findings about members that run but do not work.
-const (
-	ReasonSick     = maintain.ReasonSick
-	ReasonRaftPort = maintain.ReasonRaftPort
-	ReasonDNS      = maintain.ReasonDNS
-
-	ReasonDeleted    = maintain.ReasonDeleted
-	ReasonLogDropped = maintain.ReasonLogDropped
 )
 
 // How long a sick node may take for a full report, before it reports only its fault.

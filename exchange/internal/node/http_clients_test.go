@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // postHTTP1 posts JSON over HTTP/1.1 as Zhujian's system, with its signature or its token.
@@ -27,7 +28,7 @@ func (n *network) postHTTP1(t *testing.T, url string, body []byte, signed, chunk
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("Idempotency-Key", client.NewKey())
 	if signed {
-		key, err := gm.ParsePrivatePEM(mustRead(t, filepath.Join(n.NodeDir(demo.Zhujian), "counter.key")))
+		key, err := gm.ParsePrivatePEM(mustRead(t, filepath.Join(n.NodeDir(demodata.Zhujian), "counter.key")))
 		if err == nil {
 			p := httpsig.Params{KeyID: "counter", Created: n.Now(), Expires: n.Now().Add(time.Minute),
 				Nonce: client.NewKey()}
@@ -37,7 +38,7 @@ func (n *network) postHTTP1(t *testing.T, url string, body []byte, signed, chunk
 			t.Fatal(err)
 		}
 	} else {
-		req.Header.Set("Authorization", "Bearer "+n.Site(demo.Zhujian).Token)
+		req.Header.Set("Authorization", "Bearer "+n.Site(demodata.Zhujian).Token)
 	}
 	if chunked {
 		req.ContentLength, req.TransferEncoding = -1, []string{"chunked"}
@@ -77,7 +78,7 @@ func (n *network) askInEveryFraming(t *testing.T, url string, caseNumber exchang
 }
 
 func chunkedBodies(t *testing.T, n *network) {
-	url := n.Site(demo.Zhujian).URL
+	url := n.Site(demodata.Zhujian).URL
 	n.askInEveryFraming(t, url, "ZJ-CHUNKED")
 	for _, path := range []string{"/login", "/console/logout"} {
 		want, _ := n.postHTTP1(t, url+path, []byte("{}"), false, false)

@@ -11,6 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -37,7 +38,7 @@ func (n *network) watchReplay(t *testing.T, dept exchange.Dept) (check func()) {
 func (n *network) rebuildsIndex(t *testing.T, answer exchange.Answer) {
 	t.Helper()
 	n.Log.Expect("rebuilding the damaged search index")
-	client, x := n.Clients[demo.Minzheng], node.SearchIndex(n.Nodes[demo.Minzheng])
+	client, x := n.Clients[demodata.Minzheng], node.SearchIndex(n.Nodes[demodata.Minzheng])
 	before, err := client.Row(soon(t), answer.Receipt.Index)
 	if err != nil || !before.Open {
 		t.Fatalf("open=%t, %v", before.Open, err)
@@ -46,7 +47,7 @@ func (n *network) rebuildsIndex(t *testing.T, answer exchange.Answer) {
 	if err := x.Flush(); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Remove(filepath.Join(n.Config(t, demo.Minzheng).Data, "index", "000000", "000.seg")); err != nil {
+	if err := os.Remove(filepath.Join(n.Config(t, demodata.Minzheng).Data, "index", "000000", "000.seg")); err != nil {
 		t.Fatal(err)
 	}
 	if _, _, err := x.Search(exchange.LedgerQuery{Case: before.Case}); !exchange.Is(err, exchange.Unavailable) {
@@ -72,27 +73,27 @@ func (n *network) indexesLateDetail(t *testing.T) {
 	}
 	n.OnCrashPoint.Store(&abandon)
 	defer n.OnCrashPoint.Store(nil)
-	requester, byCase := n.Clients[demo.Zhujian], exchange.LedgerQuery{Case: "ZJ-LATE"}
+	requester, byCase := n.Clients[demodata.Zhujian], exchange.LedgerQuery{Case: "ZJ-LATE"}
 	_, _ = requester.Ask(soon(t), "late-detail-0001", question(demo.Wife(), byCase.Case, "")) // denied, if it returns at all
 	var atHolder []exchange.LedgerRow
 	wait.Until(t, "the holder has the access", func() bool {
-		atHolder, _, _ = node.SearchIndex(n.Nodes[demo.Minzheng]).Search(byCase)
+		atHolder, _, _ = node.SearchIndex(n.Nodes[demodata.Minzheng]).Search(byCase)
 		return len(atHolder) > 0
 	})
-	later := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-LATER", "")).Receipt.Index
+	later := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-LATER", "")).Receipt.Index
 	if _, err := requester.Evidence(soon(t), later); err != nil { // waits until the ledger has flushed it
 		t.Fatal(err)
 	}
 	isOpen := func() bool {
-		row, _ := node.SearchIndex(n.Nodes[demo.Zhujian]).Row(atHolder[0].Index)
+		row, _ := node.SearchIndex(n.Nodes[demodata.Zhujian]).Row(atHolder[0].Index)
 		return row.Open
 	}
 	if isOpen() {
 		t.Fatal("the detail is indexed already")
 	}
-	n.Stop(t, demo.Zhujian)
-	checkResumed := n.watchReplay(t, demo.Zhujian)
-	n.Start(t, demo.Zhujian)
+	n.Stop(t, demodata.Zhujian)
+	checkResumed := n.watchReplay(t, demodata.Zhujian)
+	n.Start(t, demodata.Zhujian)
 	wait.Until(t, "the detail is indexed", isOpen)
 	checkResumed()
 }

@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // badInput sends what programs with mistakes send, and what people send who look
@@ -49,7 +50,7 @@ func badInput(t *testing.T, n *network) {
 		{"compressed", good, 415, exchange.CodeContentType, []string{"Content-Encoding", "gzip"}},
 		{"no token", good, 401, exchange.CodeCredentials, []string{"Authorization", ""}},
 		{"wrong token", good, 401, exchange.CodeCredentials, []string{"Authorization", "Bearer " + strings.Repeat("0", 32)}},
-		{"another node's token", good, 401, exchange.CodeCredentials, []string{"Authorization", "Bearer " + n.Site(demo.Weijian).Token}},
+		{"another node's token", good, 401, exchange.CodeCredentials, []string{"Authorization", "Bearer " + n.Site(demodata.Weijian).Token}},
 		{"short key", good, 400, exchange.CodeIdempotency, []string{"Idempotency-Key", "1"}},
 		{"key with spaces", good, 400, exchange.CodeIdempotency, []string{"Idempotency-Key", "a b c d e f g h"}},
 		{"unknown department", with("minzheng", "nobody"), 404, exchange.CodeUnknownDept, nil},
@@ -74,7 +75,7 @@ func badInput(t *testing.T, n *network) {
 		{"unknown kind of subject", with(`"person"`, `"animal"`), 400, exchange.CodeSubject, nil},
 	} {
 		key, header := client.NewKey(), c.header
-		status, body := n.Call(t, demo.Zhujian, "POST", "/api/v1/exchanges", key, []byte(c.body), header...)
+		status, body := n.Call(t, demodata.Zhujian, "POST", "/api/v1/exchanges", key, []byte(c.body), header...)
 		var p api.Problem
 		if err := json.Unmarshal(body, &p); err != nil || status != c.status || p.Status != status || p.TraceID == "" || p.Retryable {
 			t.Errorf("%s: status %d, want %d: %s", c.name, status, c.status, body)
@@ -83,7 +84,7 @@ func badInput(t *testing.T, n *network) {
 		if !strings.HasPrefix(string(p.Code), "XQ-") || c.code != "" && p.Code != c.code {
 			t.Errorf("%s: code %s, want %s", c.name, p.Code, c.code)
 		}
-		for _, secret := range []string{wife, realPerson(), n.Site(demo.Weijian).Token, "goroutine"} {
+		for _, secret := range []string{wife, realPerson(), n.Site(demodata.Weijian).Token, "goroutine"} {
 			if bytes.Contains(body, []byte(secret)) {
 				t.Errorf("%s: the problem repeats what it must not", c.name)
 			}
@@ -91,10 +92,10 @@ func badInput(t *testing.T, n *network) {
 	}
 	n.badConsents(t)
 	n.badAddresses(t)
-	if rows := n.accesses(t, demo.Minzheng, "ZJ-BAD"); len(rows) != 0 {
+	if rows := n.accesses(t, demodata.Minzheng, "ZJ-BAD"); len(rows) != 0 {
 		t.Errorf("malformed questions stand on the ledger: %d", len(rows))
 	}
-	if a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-BAD-AFTER", "")); a.Outcome != exchange.Refused {
+	if a := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-BAD-AFTER", "")); a.Outcome != exchange.Refused {
 		t.Errorf("a good question afterwards: %s", a.Outcome)
 	}
 }
@@ -119,7 +120,7 @@ func (n *network) badConsents(t *testing.T) {
 	} {
 		f := form(demo.Wife(), "ZJ-BAD-FORM", 1)
 		change(&f)
-		info, err := n.Clients[demo.Zhujian].Register(soon(t), client.NewKey(), f)
+		info, err := n.Clients[demodata.Zhujian].Register(soon(t), client.NewKey(), f)
 		if e := exchange.AsError(err); err == nil || e.Kind != exchange.Invalid || !strings.HasPrefix(string(e.Code), "XQ-REQ-") {
 			t.Errorf("a consent with %s: %q, %v", name, info.State, err)
 		}
@@ -134,7 +135,7 @@ func (n *network) badAddresses(t *testing.T) {
 		"/api/v1/ledger/entries/4000000000/proof", "/api/v1/ledger/evidence?entry=4000000000", "/api/v1/ledger/evidence", "/api/v1/nothing",
 		"/api/v1/catalogue/../../etc/passwd", "/api/v1/catalogue?limit=100000", "/api/v1/ledger/entries?cursor=%00"} {
 		for _, method := range []string{"GET", "POST", "DELETE", "BREW"} {
-			status, body := n.Call(t, demo.Zhujian, method, path, "", nil)
+			status, body := n.Call(t, demodata.Zhujian, method, path, "", nil)
 			if status < 400 || status >= 500 || status == http.StatusRequestTimeout {
 				t.Errorf("%s", fmt.Sprintf("%s %s: status %d %s", method, path, status, body))
 			}

@@ -27,8 +27,10 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/event/webhook"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/internal/supply/source/department"
 	"xinqiao/exchange/internal/supply/source/export"
@@ -97,7 +99,7 @@ func register(t *testing.T, n *network, java javaCommand, token string) string {
 		t.Fatal(err)
 	}
 	records := map[string]map[exchange.Field]string{}
-	for _, r := range people.Records(demo.Shuiwu) {
+	for _, r := range people.Records(demodata.Shuiwu) {
 		fields := map[exchange.Field]string{}
 		for _, f := range r.Fields {
 			fields[f.Field] = f.Value
@@ -114,7 +116,7 @@ func register(t *testing.T, n *network, java javaCommand, token string) string {
 	if err := os.WriteFile(file, all, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	dir := n.NodeDir(demo.Shuiwu)
+	dir := n.NodeDir(demodata.Shuiwu)
 	cmd := java(t.Context(), "Register", "0", filepath.Join(dir, "web.pem"), filepath.Join(dir, "web.key"), token, file)
 	out, err := cmd.StdoutPipe()
 	if err != nil {
@@ -227,7 +229,7 @@ func TestJavaOnBothSides(t *testing.T) {
 	var rolls matching
 	rolls.configure(t, &flowBack{centre: &centre{Cluster: n.Cluster}, exports: t.TempDir(),
 		tables: map[exchange.Item]export.Table{}})
-	file := func(name string) string { return filepath.Join(n.NodeDir(demo.Zhujian), name) }
+	file := func(name string) string { return filepath.Join(n.NodeDir(demodata.Zhujian), name) }
 	token, ca := file("register.token"), file("ca.pem")
 	faultyCA := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: faulty.Certificate().Raw})
 	secrets := "whsec_" + strings.Repeat("old1", 10) + "\nwhsec_" + strings.Repeat("new2", 10) + "\n"
@@ -238,34 +240,34 @@ func TestJavaOnBothSides(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = ports.Close() })
-	webhook := &node.Webhook{URL: "http://" + ports.Addrs[0], SecretFile: file("hook.secret")}
-	relay := lossyRelay(t, strings.TrimPrefix(n.Site(demo.Zhujian).URL, "https://"), file("lose"))
+	webhook := &webhook.Config{URL: "http://" + ports.Addrs[0], SecretFile: file("hook.secret")}
+	relay := lossyRelay(t, strings.TrimPrefix(n.Site(demodata.Zhujian).URL, "https://"), file("lose"))
 	gateway, _ := e2etest.Nginx{Web: relay, Cert: file("web.pem"), Key: file("web.key"), WebCA: ca}.Start(t)
 	fields := map[exchange.Field]string{}
-	for _, f := range demo.Catalogue(demo.Shuiwu)[0].Fields {
+	for _, f := range demodata.Catalogue(demodata.Shuiwu)[0].Fields {
 		fields[f.Name] = "/" + string(f.Name)
 	}
 	service := &service.Config{URL: register(t, n, java, token), CA: ca, TokenFile: token,
 		None: map[string]string{"/code": "NO_RECORD"}, Found: map[string]string{"/code": "OK"},
-		Items: map[exchange.Item]service.Item{demo.IncomeCertificate: {About: exchange.Person, Path: "/search",
+		Items: map[exchange.Item]service.Item{demodata.IncomeCertificate: {About: exchange.Person, Path: "/search",
 			Body:   `{"id": "{subject}"}`,
 			Record: "/record", Subject: "/id_no", Fields: fields}}}
-	n.Configure = func(c *node.Config) {
-		if c.Department == demo.Zhujian {
+	n.Configure = func(c *host.Config) {
+		if c.Department == demodata.Zhujian {
 			c.TrustedProxies, c.Web.MinTLS, c.Systems[1].Webhook = []string{"127.0.0.1"}, "1.2", webhook
 		}
-		if c.Department == demo.Minzheng {
+		if c.Department == demodata.Minzheng {
 			c.Sources = map[string]department.Config{
 				"exports": {Tables: &export.Config{Dir: rolls.exports, Items: rolls.tables}}}
 		}
-		if c.Department == demo.Shuiwu {
+		if c.Department == demodata.Shuiwu {
 			c.Sources = map[string]department.Config{"income": {Service: service}}
 		}
 	}
 	n.Start(t, n.All()...)
 	n.Ready(t)
 	members, _ := memberFiles(t, n)
-	n.PublishMatters(t, demo.Zhujian)
+	n.PublishMatters(t, demodata.Zhujian)
 	rolls.share(t)
 	// The bad lines make the file larger than any other body that nginx lets through.
 	roll := rollOf(0, 2) + strings.Repeat("9.80001E+17,"+strings.Repeat("名", 1000)+"\n", 1500)
@@ -280,8 +282,8 @@ func TestJavaOnBothSides(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	runInSpring(t, java, "-Ddir="+file(""), "-Dgateway="+gateway, "-Dknown="+demo.Wife().ID)
-	n.Sync(t, demo.Zhujian)
-	rows, _, err := n.Clients[demo.Zhujian].Search(soon(t), exchange.LedgerQuery{Kind: "access"})
+	n.Sync(t, demodata.Zhujian)
+	rows, _, err := n.Clients[demodata.Zhujian].Search(soon(t), exchange.LedgerQuery{Kind: "access"})
 	accesses := map[exchange.Case]int{}
 	for _, row := range rows {
 		if row.Result == "committed" && row.Outcome != exchange.Refused {

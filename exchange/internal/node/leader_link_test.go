@@ -9,7 +9,9 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -29,10 +31,10 @@ func (c breakable) Write(b []byte) (int, error) {
 // brokenLeaderLink keeps the leader from connecting to a member that does not vote.
 func brokenLeaderLink(t *testing.T, n *network) {
 	var cutOff atomic.Value // the voter that cannot connect
-	n.Tune = func(from exchange.Dept, o *node.Options) {
+	n.Tune = func(from exchange.Dept, o *host.Options) {
 		o.LinkRound = 100 * time.Millisecond
 		o.Link = func(to exchange.Dept, conn net.Conn) (net.Conn, error) {
-			link := breakable{conn, func() bool { return to == demo.Weijian && cutOff.Load() == from }}
+			link := breakable{conn, func() bool { return to == demodata.Weijian && cutOff.Load() == from }}
 			if link.broken() {
 				conn.Close()
 				return nil, net.ErrClosed
@@ -57,5 +59,5 @@ func brokenLeaderLink(t *testing.T, n *network) {
 	})
 	n.Ready(t)
 	c := n.consent(t, form(demo.Husband(), "ZJ-LINK", 1))
-	n.reaches(t, demo.Weijian, c.Receipt.Index)
+	n.reaches(t, demodata.Weijian, c.Receipt.Index)
 }

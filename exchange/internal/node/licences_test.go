@@ -11,20 +11,21 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // licences: 民政 issues a certificate that 住建 checks against the paper that somebody shows.
 // What the issuer says of it counts at every node within five seconds, and 住建 learns it of
 // what it was shown before.
 func licences(t *testing.T, n *network) {
-	issuer, asking := n.Clients[demo.Minzheng], n.Clients[demo.Zhujian]
+	issuer, asking := n.Clients[demodata.Minzheng], n.Clients[demodata.Zhujian]
 	var provider string
-	for _, d := range demo.Departments() {
-		if d.Dept == demo.Minzheng {
+	for _, d := range demodata.Departments() {
+		if d.Dept == demodata.Minzheng {
 			provider = d.USCC
 		}
 	}
-	certificate := exchange.LicenceForm{Item: demo.AssistanceCertificate, Subject: demo.Elder(), Type: provider + "001", Serial: "2026000417", Fields: []exchange.LicenceField{
+	certificate := exchange.LicenceForm{Item: demodata.AssistanceCertificate, Subject: demo.Elder(), Type: provider + "001", Serial: "2026000417", Fields: []exchange.LicenceField{
 		{Field: "name", Value: demo.ElderName}, {Field: "household_size", Value: "2"}, {Field: "monthly_amount", Value: "1450"}}}
 	content := append([]byte("%PDF-1.7\n"), bytes.Repeat([]byte("certificate "), filesOf(t)/12)...)
 	scan, err := issuer.SendFile(t.Context(), demo.Elder(), certificate.Item, bytes.NewReader(content), int64(len(content)))
@@ -39,7 +40,7 @@ func licences(t *testing.T, n *network) {
 	paper := exchange.View{Field: exchange.ECertField, Mode: exchange.Compare}
 	size := value("household_size")
 	covered := form(demo.Elder(), "ZJ-LICENCE", 10)
-	covered.Views = []exchange.ItemView{{Item: demo.AssistanceCertificate, View: paper}, {Item: demo.AssistanceCertificate, View: size}, {Item: demo.AssistanceCertificate, View: value("scan")}}
+	covered.Views = []exchange.ItemView{{Item: demodata.AssistanceCertificate, View: paper}, {Item: demodata.AssistanceCertificate, View: size}, {Item: demodata.AssistanceCertificate, View: value("scan")}}
 	consent, err := asking.Register(soon(t), client.NewKey(), covered)
 	if err != nil {
 		t.Fatal(err)
@@ -48,7 +49,7 @@ func licences(t *testing.T, n *network) {
 		t.Helper()
 		q := question(demo.Elder(), "ZJ-LICENCE", consent.ID)
 		q.Item, q.Views, q.Expect = certificate.Item, []exchange.View{paper, size, value("scan")}, map[exchange.Field]string{exchange.ECertField: shown}
-		return n.ask(t, demo.Zhujian, q)
+		return n.ask(t, demodata.Zhujian, q)
 	}
 	given := check(first.ID)
 	if given.Outcome != exchange.Allowed || !given.Fields[0].Holds || given.Fields[0].Value != "" || given.Licence == nil || given.Licence.Position != given.Receipt.Index {
@@ -69,7 +70,7 @@ func licences(t *testing.T, n *network) {
 	}
 	for _, dept := range n.All() {
 		n.Sync(t, dept)
-		rows, _, err := n.Clients[dept].Search(soon(t), exchange.LedgerQuery{Kind: "status", Dept: demo.Minzheng})
+		rows, _, err := n.Clients[dept].Search(soon(t), exchange.LedgerQuery{Kind: "status", Dept: demodata.Minzheng})
 		if err != nil || len(rows) == 0 || rows[0].Index <= given.Receipt.Index {
 			t.Fatalf("%s has not seen that the licence was revoked: %v", dept, err)
 		}
@@ -84,7 +85,7 @@ func licences(t *testing.T, n *network) {
 	list, _, err := asking.Lapsed(soon(t), exchange.Page{Limit: 200})
 	found := false
 	for _, l := range list {
-		found = found || l == exchange.Lapsed{Exchange: given.ID, Holder: demo.Minzheng, Item: certificate.Item, Case: "ZJ-LICENCE", State: exchange.LicenceRevoked}
+		found = found || l == exchange.Lapsed{Exchange: given.ID, Holder: demodata.Minzheng, Item: certificate.Item, Case: "ZJ-LICENCE", State: exchange.LicenceRevoked}
 	}
 	if err != nil || !found {
 		t.Errorf("住建 does not learn it: %+v, %v", list, err)

@@ -19,6 +19,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger/verify"
@@ -29,9 +30,9 @@ import (
 func TestLife(t *testing.T) {
 	t.Parallel()
 	n := found(t)
-	n.Start(t, demo.Gongan)
+	n.Start(t, demodata.Gongan)
 	n.healthAlone(t)
-	n.Start(t, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Shuiwu, demo.Weijian)
+	n.Start(t, demodata.Minzheng, demodata.Zhujian, demodata.Renshe, demodata.Shuiwu, demodata.Weijian)
 	n.Ready(t)
 	for _, dept := range n.All() {
 		if status, body := n.Call(t, dept, "GET", "/readyz", "", nil); status != http.StatusOK || bytes.Contains(body, []byte(`"ok":false`)) {
@@ -58,10 +59,10 @@ type condition struct {
 // healthAlone: one of three voters lives and is not ready, and says why.
 func (n *network) healthAlone(t *testing.T) {
 	t.Helper()
-	if status, body := n.Call(t, demo.Gongan, "GET", "/livez", "", nil); status != http.StatusOK {
+	if status, body := n.Call(t, demodata.Gongan, "GET", "/livez", "", nil); status != http.StatusOK {
 		t.Errorf("livez: %d %s", status, body)
 	}
-	status, body := n.Call(t, demo.Gongan, "GET", "/readyz", "", nil)
+	status, body := n.Call(t, demodata.Gongan, "GET", "/readyz", "", nil)
 	var conditions []condition
 	if err := json.Unmarshal(body, &conditions); err != nil {
 		t.Fatal(err)
@@ -78,7 +79,8 @@ func (n *network) healthAlone(t *testing.T) {
 	if status != http.StatusServiceUnavailable || !missing["leader"] || !missing["facts"] || missing["store"] {
 		t.Errorf("readyz: %d %s", status, body)
 	}
-	if status, _ := n.Call(t, demo.Gongan, "GET", "/api/v1/ledger/checkpoint", "", nil); status != http.StatusNotFound {
+	if status, _ := n.Call(t, demodata.Gongan, "GET", "/api/v1/ledger/checkpoint", "",
+		nil); status != http.StatusNotFound {
 		t.Errorf("a checkpoint of nothing: %d", status)
 	}
 }
@@ -87,23 +89,23 @@ func (n *network) healthAlone(t *testing.T) {
 func (n *network) exchangeAll(t *testing.T) exchange.Answer {
 	t.Helper()
 	c := n.consent(t, form(demo.Wife(), "ZJ-CANARY-1", 9))
-	answer := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-CANARY-1", c.ID))
+	answer := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-CANARY-1", c.ID))
 	none := n.consent(t, form(demo.Unmarried(), "ZJ-CANARY-2", 2))
 	for want, q := range map[exchange.Outcome]exchange.Question{exchange.NoRecord: question(demo.Unmarried(), "ZJ-CANARY-2", none.ID),
 		exchange.Refused: question(demo.Husband(), "ZJ-CANARY-3", "")} {
-		if a := n.ask(t, demo.Zhujian, q); a.Outcome != want {
+		if a := n.ask(t, demodata.Zhujian, q); a.Outcome != want {
 			t.Errorf("outcome %s, want %s", a.Outcome, want)
 		}
 	}
 	if answer.Outcome != exchange.Allowed {
 		t.Fatalf("outcome %s for %v", answer.Outcome, answer.Reasons)
 	}
-	rows, _, err := n.Clients[demo.Minzheng].Search(soon(t), exchange.LedgerQuery{Subject: demo.Wife().ID})
+	rows, _, err := n.Clients[demodata.Minzheng].Search(soon(t), exchange.LedgerQuery{Subject: demo.Wife().ID})
 	if err != nil || len(rows) == 0 {
 		t.Errorf("search by subject: %d rows, %v", len(rows), err)
 	}
 	wait.Until(t, "others can see that 民政 has looked for a person", func() bool {
-		return len(n.rows(t, demo.Gongan, func(r exchange.LedgerRow) bool { return r.Kind == "view" && r.Author == demo.Minzheng })) > 0
+		return len(n.rows(t, demodata.Gongan, func(r exchange.LedgerRow) bool { return r.Kind == "view" && r.Author == demodata.Minzheng })) > 0
 	})
 	return answer
 }
@@ -114,25 +116,25 @@ func (n *network) timePasses(t *testing.T) {
 	f := form(demo.Elder(), "ZJ-CANARY-4", 5)
 	f.NotAfter = nodetest.Now().Add(4 * time.Minute)
 	c := n.consent(t, f)
-	before := n.ask(t, demo.Zhujian, question(demo.Elder(), "ZJ-CANARY-4", c.ID))
+	before := n.ask(t, demodata.Zhujian, question(demo.Elder(), "ZJ-CANARY-4", c.ID))
 	if before.Outcome != exchange.Allowed {
 		t.Fatalf("before its end: %s for %v", before.Outcome, before.Reasons)
 	}
 	// A holder stops releasing when a release waits long for its checkpoint, and by
 	// its clock this one is about to.
 	wait.Until(t, "the answer's entry is cosigned", func() bool {
-		row, err := n.Clients[demo.Minzheng].Row(soon(t), before.Receipt.Index)
+		row, err := n.Clients[demodata.Minzheng].Row(soon(t), before.Receipt.Index)
 		return err == nil && row.Cosigned
 	})
 	n.Skew.Add(int64(5 * time.Minute))
-	after := n.ask(t, demo.Zhujian, question(demo.Elder(), "ZJ-CANARY-4", c.ID))
+	after := n.ask(t, demodata.Zhujian, question(demo.Elder(), "ZJ-CANARY-4", c.ID))
 	if after.Outcome != exchange.Refused || !has(after.Reasons, exchange.DenyAuthExpired) {
 		t.Errorf("after its end: %s for %v", after.Outcome, after.Reasons)
 	}
-	if a, err := n.Clients[demo.Zhujian].Answer(soon(t), before.ID); !exchange.Is(err, exchange.Denied) || len(a.Fields) > 0 {
+	if a, err := n.Clients[demodata.Zhujian].Answer(soon(t), before.ID); !exchange.Is(err, exchange.Denied) || len(a.Fields) > 0 {
 		t.Errorf("the earlier answer, after its end: %s, %v", a.Outcome, err)
 	}
-	if info, err := n.Clients[demo.Minzheng].Authority(soon(t), c.ID); err != nil || info.State != "expired" {
+	if info, err := n.Clients[demodata.Minzheng].Authority(soon(t), c.ID); err != nil || info.State != "expired" {
 		t.Errorf("the consent is %s, %v", info.State, err)
 	}
 }
@@ -142,7 +144,8 @@ func (n *network) timePasses(t *testing.T) {
 func (n *network) aWeekendPasses(t *testing.T) {
 	t.Helper()
 	n.Skew.Add(int64(60 * time.Hour))
-	if after := n.ask(t, demo.Zhujian, question(demo.Elder(), "ZJ-CANARY-5", "")); after.Outcome != exchange.Refused {
+	if after := n.ask(t, demodata.Zhujian, question(demo.Elder(), "ZJ-CANARY-5",
+		"")); after.Outcome != exchange.Refused {
 		t.Errorf("after the weekend: %s", after.Outcome)
 	}
 	for _, dept := range n.All() {
@@ -161,18 +164,18 @@ func (n *network) restart(t *testing.T, answer exchange.Answer) {
 	for _, dept := range n.All() {
 		n.free(t, dept)
 	}
-	checkResumed := n.watchReplay(t, demo.Minzheng)
-	n.Start(t, demo.Minzheng)
+	checkResumed := n.watchReplay(t, demodata.Minzheng)
+	n.Start(t, demodata.Minzheng)
 	n.tellsNothingAlone(t, answer)
 	checkResumed()
-	if err := os.RemoveAll(filepath.Join(n.Config(t, demo.Zhujian).Data, "index")); err != nil {
+	if err := os.RemoveAll(filepath.Join(n.Config(t, demodata.Zhujian).Data, "index")); err != nil {
 		t.Fatal(err)
 	}
-	goOn := n.holdIndex(demo.Zhujian)
+	goOn := n.holdIndex(demodata.Zhujian)
 	defer goOn() // a node does not stop while its index is held
-	n.Start(t, demo.Gongan, demo.Zhujian, demo.Renshe, demo.Shuiwu, demo.Weijian)
-	wait.Until(t, "the node is ready with half an index", n.Nodes[demo.Zhujian].Ready)
-	n.searchesWait(t, demo.Zhujian, answer.Receipt.Index)
+	n.Start(t, demodata.Gongan, demodata.Zhujian, demodata.Renshe, demodata.Shuiwu, demodata.Weijian)
+	wait.Until(t, "the node is ready with half an index", n.Nodes[demodata.Zhujian].Ready)
+	n.searchesWait(t, demodata.Zhujian, answer.Receipt.Index)
 	goOn()
 	n.Ready(t)
 	for _, dept := range n.All() {
@@ -186,12 +189,12 @@ func (n *network) restart(t *testing.T, answer exchange.Answer) {
 			t.Errorf("%s has published (-want +got):\n%s", dept, diff)
 		}
 	}
-	again, err := n.Clients[demo.Zhujian].Answer(soon(t), answer.ID)
+	again, err := n.Clients[demodata.Zhujian].Answer(soon(t), answer.ID)
 	if err != nil || cmp.Diff(answer, again) != "" {
 		t.Errorf("the answer after the restart: %v %s", err, cmp.Diff(answer, again))
 	}
 	n.proves(t, answer)
-	if row, err := n.Clients[demo.Minzheng].Row(soon(t), answer.Receipt.Index); err != nil || !row.Open || row.Case != "ZJ-CANARY-1" {
+	if row, err := n.Clients[demodata.Minzheng].Row(soon(t), answer.Receipt.Index); err != nil || !row.Open || row.Case != "ZJ-CANARY-1" {
 		t.Errorf("after the restart a party cannot read its own entry: open=%t, %v", row.Open, err)
 	}
 }
@@ -241,18 +244,18 @@ func (n *network) tellsNothingAlone(t *testing.T, answer exchange.Answer) {
 	t.Helper()
 	at := answer.Receipt.Index
 	wait.Until(t, "the index has the entry, its detail, and what came behind", func() bool {
-		_, err := n.Clients[demo.Minzheng].Row(soon(t), at+1)
+		_, err := n.Clients[demodata.Minzheng].Row(soon(t), at+1)
 		return err == nil
 	})
-	if row, err := n.Clients[demo.Minzheng].Row(soon(t), at); err != nil || row.Open || row.Case != "" || row.Leaf != answer.Receipt.LeafHash {
+	if row, err := n.Clients[demodata.Minzheng].Row(soon(t), at); err != nil || row.Open || row.Case != "" || row.Leaf != answer.Receipt.LeafHash {
 		t.Errorf("alone: open=%t, %v", row.Open, err)
 	}
 	for _, query := range []string{`{"subject":"` + demo.Wife().ID + `"}`, `{"operator":"` + string(handler) + `"}`} {
-		if status, b := n.Call(t, demo.Minzheng, "POST", "/api/v1/ledger/entries/search", "", []byte(query)); status != http.StatusServiceUnavailable {
+		if status, b := n.Call(t, demodata.Minzheng, "POST", "/api/v1/ledger/entries/search", "", []byte(query)); status != http.StatusServiceUnavailable {
 			t.Errorf("alone, a search by detail: %d %s", status, b)
 		}
 	}
-	if status, b := n.Call(t, demo.Minzheng, "GET", "/api/v1/exchanges/"+answer.ID, "", nil); status != http.StatusServiceUnavailable {
+	if status, b := n.Call(t, demodata.Minzheng, "GET", "/api/v1/exchanges/"+answer.ID, "", nil); status != http.StatusServiceUnavailable {
 		t.Errorf("alone, an earlier answer: %d %s", status, b)
 	}
 }
@@ -261,7 +264,7 @@ func (n *network) tellsNothingAlone(t *testing.T, answer exchange.Answer) {
 func (n *network) proves(t *testing.T, answer exchange.Answer) {
 	t.Helper()
 	trust := n.trusts(t)
-	for _, dept := range []exchange.Dept{demo.Zhujian, demo.Weijian} { // a party, and one that reads no body
+	for _, dept := range []exchange.Dept{demodata.Zhujian, demodata.Weijian} { // a party, and one that reads no body
 		n.reaches(t, dept, answer.Receipt.Index)
 		file, err := n.Clients[dept].Evidence(soon(t), answer.Receipt.Index)
 		if err != nil {

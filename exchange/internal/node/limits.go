@@ -3,18 +3,7 @@ package node
 import (
 	"xinqiao/exchange/internal/core/fair"
 	"xinqiao/exchange/internal/node/host"
-	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/node/metrics"
-)
-
-// The reasons of findings about a system or a holder that is at a limit.
-const (
-	ReasonSystemRequests = maintain.ReasonSystemRequests
-	ReasonSystemRate     = maintain.ReasonSystemRate
-	ReasonSystemFiles    = maintain.ReasonSystemFiles
-	ReasonSystemDenials  = maintain.ReasonSystemDenials
-	ReasonHolderRequests = maintain.ReasonHolderRequests
-	ReasonHolderSilent   = maintain.ReasonHolderSilent
 )
 
 // maxLimitSeries bounds the series of the metric limit_reached.

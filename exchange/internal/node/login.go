@@ -15,9 +15,6 @@ import (
 	"xinqiao/policy/rule"
 )
 
-// DomainLogin separates signatures of log-ins from all others.
-const DomainLogin = signing.LoginDomain
-
 // oneTime is the answer to a log-in.
 type oneTime struct {
 	Code string `json:"code"`
@@ -29,14 +26,14 @@ const loginPath = signing.LoginPath
 // the address of its HTTPS listener, https://host:port.
 func LogIn(ctx context.Context, c *http.Client, node string, by rule.Signer) (string, error) {
 	var got oneTime
-	host, err := adminauth.Send(ctx, c, node, loginPath, DomainLogin, nil, by, &got)
+	host, err := adminauth.Send(ctx, c, node, loginPath, signing.LoginDomain, nil, by, &got)
 	return fmt.Sprintf("https://%s/console/login?code=%s", host, got.Code), err
 }
 
 // serveLogin gives an administrator in any role, or a clerk, a code.
 func (n *Node) serveLogin(w http.ResponseWriter, r *http.Request) {
 	adminauth.AllowSignerPage(w)
-	who, _, ok := n.admins.AuthenticateOfficer(w, r, DomainLogin)
+	who, _, ok := n.admins.AuthenticateOfficer(w, r, signing.LoginDomain)
 	if !ok {
 		return
 	}

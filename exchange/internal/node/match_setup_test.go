@@ -16,8 +16,12 @@ import (
 	"xinqiao/crypto/httpsig"
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/supply/source/export"
 	"xinqiao/exchange/matches"
 )
@@ -92,7 +96,7 @@ func (m *matching) deliverRegister(t testing.TB, text string) {
 func (m *matching) configure(t testing.TB, f *flowBack) {
 	m.flowBack = f
 	m.writeRegister(t)
-	path := f.Config(t, demo.Minzheng).Catalogue
+	path := f.Config(t, demodata.Minzheng).Catalogue
 	var items []exchange.CatalogueItem
 	check(t, json.Unmarshal(mustRead(t, path), &items))
 	for _, name := range []exchange.Item{deathsMatch, smallMatch, unlistedMatch, deathRecord} {
@@ -116,14 +120,14 @@ func (m *matching) configure(t testing.TB, f *flowBack) {
 	for who, role := range map[exchange.Operator]string{matchOperator: "case_handler", matchSupervisor: "supervisor"} {
 		key := got(gm.GenerateKey(rand.Reader))(t)
 		m.keys[who] = httpsig.NewKey(gm.Emmansun(), key)
-		file := filepath.Join(f.NodeDir(demo.Zhujian), string(who)+".pem")
+		file := filepath.Join(f.NodeDir(demodata.Zhujian), string(who)+".pem")
 		check(t, os.WriteFile(file, gm.MarshalPublicPEM(key.Public()), 0o600))
 		check(t, os.WriteFile(file+".key", gm.MarshalPrivatePEM(key), 0o600)) // for the Java client
 		operators += fmt.Sprintf("- {id: %s, role: %s, key: %[1]s.pem}\n", who, role)
 	}
-	site := f.Site(demo.Zhujian)
+	site := f.Site(demodata.Zhujian)
 	replaceInFile(t, site.Config, "\noperators:\n", operators)
-	check(t, site.SignRoster(nil, got(node.FoundingStanding(f.Config(t, demo.Zhujian).Genesis))(t), m.Now()))
+	check(t, site.SignRoster(nil, got(governance.FoundingStanding(f.Config(t, demodata.Zhujian).Genesis))(t), m.Now()))
 }
 
 func replaceInFile(t testing.TB, path, old, with string) {
@@ -145,12 +149,12 @@ func (m *matching) share(t *testing.T) {
 	small := strings.NewReplacer("deaths", "small", "500000", "30", "matches: 12", "matches: 2", "11", "1")
 	for name, text := range map[string]string{"deaths": example, "small": small.Replace(example),
 		"unlisted": strings.ReplaceAll(example, "deaths", "unlisted"), "lookup": lookup.Replace(example)} {
-		check(t, os.WriteFile(filepath.Join(m.Config(t, demo.Minzheng).Rules, name+".yaml"), []byte(text), 0o600))
+		check(t, os.WriteFile(filepath.Join(m.Config(t, demodata.Minzheng).Rules, name+".yaml"), []byte(text), 0o600))
 	}
-	m.publish(t, demo.Minzheng)
-	replaceInFile(t, filepath.Join(m.Config(t, demo.Zhujian).Rules, "restrictions.yaml"), "\nlimit:",
+	m.publish(t, demodata.Minzheng)
+	replaceInFile(t, filepath.Join(m.Config(t, demodata.Zhujian).Rules, "restrictions.yaml"), "\nlimit:",
 		fmt.Sprintf("\nrolls: [%s, %s]\nlimit:", deathsMatch, smallMatch))
-	m.publish(t, demo.Zhujian)
+	m.publish(t, demodata.Zhujian)
 	for _, item := range []exchange.Item{deathsMatch, smallMatch, unlistedMatch, deathRecord} {
 		q := matches.Match{Form: m.form(item)}.Question()
 		if item == deathRecord {
@@ -162,14 +166,14 @@ func (m *matching) share(t *testing.T) {
 }
 
 func (m *matching) publish(t *testing.T, dept exchange.Dept) {
-	check(t, m.Site(dept).SignRules(got(m.Nodes[dept].RuleStanding(t.Context()))(t), m.Now()))
-	got(m.Nodes[dept].Publish(t.Context()))(t)
+	check(t, m.Site(dept).SignRules(got(m.Nodes[dept].Publisher().RuleStanding(t.Context()))(t), m.Now()))
+	got(m.Nodes[dept].Publisher().Publish(t.Context()))(t)
 }
 
-func (m *matching) api() *client.Client { return m.Clients[demo.Zhujian] }
+func (m *matching) api() *client.Client { return m.Clients[demodata.Zhujian] }
 
 func (m *matching) form(item exchange.Item) matches.Form {
-	return matches.Form{Holder: demo.Minzheng, Item: item, Purpose: demo.StoryPurpose, Matter: demo.StoryMatter,
+	return matches.Form{Holder: demodata.Minzheng, Item: item, Purpose: demodata.StoryPurpose, Matter: demo.StoryMatter,
 		Case: "ZJ-MATCH", Operator: matchOperator, Supervisor: matchSupervisor, NotAfter: m.Now().AddDate(0, 0, 10),
 		Statutes: []exchange.Statute{{Act: "政务数据共享条例", Article: "第二十条", Duty: "核验领取资格"}}}
 }
@@ -232,15 +236,15 @@ func (m *matching) chunks(t *testing.T, dept exchange.Dept) (rolls, hits int) {
 // backUp returns a function that loses a node's data, and starts it from its present state.
 func (m *matching) backUp(t *testing.T, dept exchange.Dept) func(*testing.T) {
 	var file bytes.Buffer
-	got(m.Nodes[dept].Backup(t.Context(), node.BackupRequest{}, &file))(t)
+	got(m.Nodes[dept].Backup(t.Context(), admin.BackupRequest{}, &file))(t)
 	return func(t *testing.T) {
 		if m.Nodes[dept] != nil {
 			m.Stop(t, dept)
 		}
 		check(t, os.RemoveAll(m.Config(t, dept).Data))
 		check(t, os.RemoveAll(m.Config(t, dept).Vault))
-		request := node.RestoreRequest{Config: m.Site(dept).Config, From: bytes.NewReader(file.Bytes())}
-		got(node.Restore(t.Context(), request, m.Options(dept)))(t)
+		request := maintain.RestoreRequest{Config: m.Site(dept).Config, From: bytes.NewReader(file.Bytes())}
+		got(maintain.Restore(t.Context(), request, m.Options(dept)))(t)
 		m.Log.Expect("its data directory is an older copy", "has cosigned a head and had forgotten it")
 		m.Start(t, dept)
 		m.Ready(t)

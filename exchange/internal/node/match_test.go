@@ -14,8 +14,9 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/query"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/matches"
@@ -49,7 +50,7 @@ func (m *matching) all(t *testing.T) {
 
 // The first roll has the pensioners 0 to 9, of whom 2 has another name, then a damaged one and three irregular lines.
 func (m *matching) result(t *testing.T) {
-	check(t, node.Detector(m.Nodes[demo.Minzheng]).Watch(t.Context(), "security", pensioner(1).ID, "证人"))
+	check(t, node.Detector(m.Nodes[demodata.Minzheng]).Watch(t.Context(), "security", pensioner(1).ID, "证人"))
 	roll := strings.Replace(rollOf(0, 10), pensionerName(2), "=另一人", 1) +
 		pensioner(damagedPensioner).ID + ",某人\n" + pensioner(0).ID + "," + pensionerName(0) + "\n" +
 		"9.80001E+17,舍入\n" + pensioner(10).ID + ",\n合计,120\n"
@@ -71,12 +72,12 @@ func (m *matching) result(t *testing.T) {
 	if lines := m.report(t, m.first.ID, matches.NotSent); len(lines) != 2 || lines[1][0] != "15" {
 		t.Errorf("got the bad lines %q", lines)
 	}
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
 		if rolls, _ := m.chunks(t, dept); rolls != 0 {
 			t.Errorf("%s still has the roll", dept)
 		}
 	}
-	if accesses := (&network{m.Cluster}).accesses(t, demo.Minzheng, "ZJ-MATCH"); len(accesses) != 2 {
+	if accesses := (&network{m.Cluster}).accesses(t, demodata.Minzheng, "ZJ-MATCH"); len(accesses) != 2 {
 		t.Errorf("got %d accesses, want 2", len(accesses))
 	}
 }
@@ -86,11 +87,11 @@ func (m *matching) visible(t *testing.T) {
 	m.wantListed(t, 1, m.first.Admission)
 	m.wantListed(t, 10) // on record, but not sent
 	n := &network{m.Cluster}
-	n.awaitRule(t, demo.Minzheng, misuse.WatchListed, m.first.Admission.Index)
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
+	n.awaitRule(t, demodata.Minzheng, misuse.WatchListed, m.first.Admission.Index)
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
 		var disclosure bytes.Buffer
-		got(m.Nodes[dept].Disclose(soon(t), nodetest.Now().Add(-time.Hour), &disclosure))(t)
-		audit := node.NewAudit(n.trusts(t), gm.Emmansun(), n.opener(t))
+		got(m.Nodes[dept].Query().Disclose(soon(t), admin.Principal{}, nodetest.Now().Add(-time.Hour), &disclosure))(t)
+		audit := query.NewAudit(n.trusts(t), gm.Emmansun(), n.opener(t))
 		check(t, audit.Add(&disclosure))
 		for who, want := range map[int]int{2: 2, 3: 1, 10: 0} {
 			q := exchange.LedgerQuery{Subject: pensioner(who).ID}
@@ -154,7 +155,7 @@ func (m *matching) confirmed(t *testing.T) {
 	if !slices.Equal(outcomes, want) {
 		t.Errorf("got %q, want %q", outcomes, want)
 	}
-	if accesses := (&network{m.Cluster}).accesses(t, demo.Minzheng, "ZJ-MATCH"); len(accesses) != 2+1+6 {
+	if accesses := (&network{m.Cluster}).accesses(t, demodata.Minzheng, "ZJ-MATCH"); len(accesses) != 2+1+6 {
 		t.Errorf("got %d accesses", len(accesses))
 	}
 }
@@ -222,7 +223,7 @@ func (m *matching) slips(t *testing.T) {
 	}
 	got(m.api().CancelMatch(soon(t), match.ID))(t)
 	m.run(t, match, matches.Cancelled)
-	if rolls, _ := m.chunks(t, demo.Zhujian); rolls != 0 {
+	if rolls, _ := m.chunks(t, demodata.Zhujian); rolls != 0 {
 		t.Error("the cancelled roll is still there")
 	}
 }
@@ -242,8 +243,8 @@ func (m *matching) bounded(t *testing.T) {
 	invented := m.wantDenied(t, smallMatch, strings.ReplaceAll(rollOf(30, 30), "样例", "杜撰"), exchange.DenyRollNames)
 	m.wantListed(t, 30, invented.Admission)
 	m.cancelled = m.prepare(t, deathsMatch, rollOf(20, 2))
-	m.restoreHolder = m.backUp(t, demo.Minzheng)
-	m.restoreRequester = m.backUp(t, demo.Zhujian)
+	m.restoreHolder = m.backUp(t, demodata.Minzheng)
+	m.restoreRequester = m.backUp(t, demodata.Zhujian)
 	got(m.api().CancelMatch(soon(t), m.cancelled.ID))(t)
 	m.second = m.run(t, m.prepare(t, smallMatch, rollOf(70, 30)), matches.Done)
 	third := m.wantDenied(t, smallMatch, rollOf(30, 1), exchange.DenyMatches)
@@ -251,7 +252,7 @@ func (m *matching) bounded(t *testing.T) {
 }
 
 func (m *matching) dishonest(t *testing.T) {
-	requester := m.Nodes[demo.Zhujian]
+	requester := m.Nodes[demodata.Zhujian]
 	ask := func(q exchange.Question, want ...exchange.Code) exchange.Answer {
 		t.Helper()
 		a := got(node.AskAsNode(soon(t), requester, client.NewKey(), q))(t)
@@ -288,12 +289,12 @@ func (m *matching) dishonest(t *testing.T) {
 		from             exchange.Dept
 		admission, cause string
 	}{
-		{demo.Zhujian, denied.Receipt.Entry, "no such admission"},
-		{demo.Gongan, admitted, "no such admission"},
-		{demo.Zhujian, admitted, "not the one that the officers have signed"},
-		{demo.Zhujian, admitted, "no such admission"},
+		{demodata.Zhujian, denied.Receipt.Entry, "no such admission"},
+		{demodata.Gongan, admitted, "no such admission"},
+		{demodata.Zhujian, admitted, "not the one that the officers have signed"},
+		{demodata.Zhujian, admitted, "no such admission"},
 	} {
-		err := node.SendChunk(soon(t), m.Nodes[c.from], demo.Minzheng, c.admission, other)
+		err := node.SendChunk(soon(t), m.Nodes[c.from], demodata.Minzheng, c.admission, other)
 		if !strings.Contains(fmt.Sprint(err), c.cause) {
 			t.Errorf("%+v: %v", c, err)
 		}
@@ -309,7 +310,7 @@ func (m *matching) dishonest(t *testing.T) {
 
 	// Asking for a result again is no new match.
 	m.writeRegister(t, 3)
-	got(admin.ReloadSources().Call(t.Context(), m.Admin(t, demo.Minzheng), admin.None{}))(t)
+	got(admin.ReloadSources().Call(t.Context(), m.Admin(t, demodata.Minzheng), admin.None{}))(t)
 	result = m.first.Question()
 	result.Admission = m.first.Admission.Entry
 	if again := ask(result); again.Manifest.Rows != 6 || !again.AsOf.Equal(m.first.Counts.AsOf) {
@@ -349,7 +350,7 @@ func (m *matching) withdrawn(t *testing.T) {
 		}
 		m.wantListed(t, found, []*matches.Access{match.Admission, match.Result}[:c.entries]...)
 		admission := got(ledger.ParseID(match.Admission.Entry))(t)
-		part := got(node.Deliveries(m.Nodes[demo.Zhujian]).Part(demo.Minzheng, admission, 0))(t)
+		part := got(node.Deliveries(m.Nodes[demodata.Zhujian]).Part(demodata.Minzheng, admission, 0))(t)
 		if (part != nil) != (c.chunks == 2) {
 			t.Errorf("%+v: the holder can recover %d bytes of the index", c, len(part))
 		}
@@ -364,8 +365,8 @@ func (m *matching) withdraw(t *testing.T, duty string) {
 
 func (m *matching) recalled(t *testing.T) {
 	form := exchange.RecallForm{Item: deathsMatch, From: m.first.Created.Add(-time.Minute), To: m.Now(), Reason: "导出有误"}
-	signed := m.SignRecall(t, demo.Minzheng, form, exchange.OwnerAdmin, exchange.SecurityAdmin)
-	got(admin.PublishRecall().Call(t.Context(), m.Admin(t, demo.Minzheng), signed))(t)
+	signed := m.SignRecall(t, demodata.Minzheng, form, exchange.OwnerAdmin, exchange.SecurityAdmin)
+	got(admin.PublishRecall().Call(t.Context(), m.Admin(t, demodata.Minzheng), signed))(t)
 	for id, want := range map[string]bool{m.first.ID: true, m.second.ID: false} {
 		if match := got(m.api().Match(soon(t), id))(t); match.Recalled != want {
 			t.Errorf("got %+v, want recalled %t", match, want)
@@ -378,17 +379,17 @@ func (m *matching) restoreOldContract(t *testing.T) {
 	old := m.tables[smallMatch]
 	changed := old
 	changed.Encoding = "utf-8"
-	m.Stop(t, demo.Minzheng)
+	m.Stop(t, demodata.Minzheng)
 	m.tables[smallMatch] = changed
-	m.Start(t, demo.Minzheng)
+	m.Start(t, demodata.Minzheng)
 	m.Ready(t)
-	got(admin.ProbeSources().Call(soon(t), m.Admin(t, demo.Minzheng), admin.None{}))(t)
+	got(admin.ProbeSources().Call(soon(t), m.Admin(t, demodata.Minzheng), admin.None{}))(t)
 	m.Sync(t, m.All()...)
-	m.Stop(t, demo.Minzheng)
+	m.Stop(t, demodata.Minzheng)
 	m.tables[smallMatch] = old
 	m.restoreHolder(t)
 
-	socket := m.Admin(t, demo.Minzheng)
+	socket := m.Admin(t, demodata.Minzheng)
 	hold := admin.RestoreHold{Name: "contract:" + string(smallMatch), Reason: admin.HoldContract}
 	holds := got(admin.ListRestoreHolds().Call(soon(t), socket, admin.None{}))(t)
 	holds = slices.DeleteFunc(holds, func(h admin.RestoreHold) bool { return h.Reason != admin.HoldContract })
@@ -408,7 +409,7 @@ func (m *matching) restoreOldContract(t *testing.T) {
 func (m *matching) restored(t *testing.T) {
 	for _, restore := range []func(*testing.T){m.restoreOldContract, m.restoreRequester} {
 		restore(t)
-		for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
+		for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
 			wait.Until(t, "the indexes are recovered", func() bool {
 				rows, _, _ := m.Clients[dept].Search(t.Context(), exchange.LedgerQuery{Subject: pensioner(70).ID})
 				return len(rows) == 2 && rows[0].Open && rows[1].Open
@@ -424,17 +425,17 @@ func (m *matching) restored(t *testing.T) {
 
 func (m *matching) deleted(t *testing.T) {
 	erase := func(a *matches.Access, why ledger.EraseReason) error {
-		_, err := m.Erase(t, demo.Minzheng, a.Index, why)
+		_, err := m.Erase(t, demodata.Minzheng, a.Index, why)
 		return err
 	}
 	err := erase(m.first.Admission, ledger.EraseRequest)
 	if !strings.Contains(fmt.Sprint(err), "one person's request") {
 		t.Errorf("one person erases everybody's entry: %v", err)
 	}
-	_, atRequester := m.chunks(t, demo.Zhujian)
-	_, atHolder := m.chunks(t, demo.Minzheng)
+	_, atRequester := m.chunks(t, demodata.Zhujian)
+	_, atHolder := m.chunks(t, demodata.Minzheng)
 	got(m.api().Dispose(soon(t), exchange.DisposalForm{Accesses: []uint64{m.first.Result.Index}, How: "destroyed"}))(t)
-	if _, hits := m.chunks(t, demo.Zhujian); hits != atRequester-1 {
+	if _, hits := m.chunks(t, demodata.Zhujian); hits != atRequester-1 {
 		t.Errorf("the requester has %d of %d pages after the disposal", hits, atRequester)
 	}
 	if err := m.api().MatchReport(soon(t), m.first.ID, matches.Hits, nil); !exchange.Is(err, exchange.Expired) {
@@ -445,7 +446,7 @@ func (m *matching) deleted(t *testing.T) {
 	}
 	check(t, erase(m.first.Result, ledger.EraseCourt))
 	m.wantErased(t, m.first)
-	if _, hits := m.chunks(t, demo.Minzheng); hits != atHolder-1 {
+	if _, hits := m.chunks(t, demodata.Minzheng); hits != atHolder-1 {
 		t.Errorf("the holder has %d of %d results after the erasure", hits, atHolder)
 	}
 }
@@ -453,8 +454,8 @@ func (m *matching) deleted(t *testing.T) {
 // wantErased requires that both parties show neither access of a match.
 func (m *matching) wantErased(t *testing.T, match matches.Match) {
 	t.Helper()
-	m.Sync(t, demo.Minzheng, demo.Zhujian)
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
+	m.Sync(t, demodata.Minzheng, demodata.Zhujian)
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
 		for _, a := range []*matches.Access{match.Admission, match.Result} {
 			wait.Until(t, fmt.Sprintf("entry %d is erased at %s", a.Index, dept), func() bool {
 				row, err := m.Clients[dept].Row(soon(t), a.Index)
@@ -467,7 +468,7 @@ func (m *matching) wantErased(t *testing.T, match matches.Match) {
 func (m *matching) admissionErased(t *testing.T) {
 	erased := m.run(t, m.prepare(t, deathsMatch, rollOf(160, 2)), matches.Done)
 	kept := m.run(t, m.prepare(t, deathsMatch, rollOf(160, 2)), matches.Done)
-	done := got(m.Erase(t, demo.Zhujian, erased.Admission.Index, ledger.EraseCourt))(t)
+	done := got(m.Erase(t, demodata.Zhujian, erased.Admission.Index, ledger.EraseCourt))(t)
 	if len(done) != 2 {
 		t.Errorf("want two erasures, got %+v", done)
 	}
@@ -483,37 +484,37 @@ func (m *matching) admissionErased(t *testing.T) {
 // expired moves the clock, so nothing can be recorded afterwards.
 func (m *matching) expired(t *testing.T) {
 	done := m.run(t, m.prepare(t, deathsMatch, rollOf(140, 2)+"9.80001E+17,舍入\n"), matches.Done)
-	if got(node.MatchNameChunks(m.Nodes[demo.Zhujian]))(t) == 0 {
+	if got(node.MatchNameChunks(m.Nodes[demodata.Zhujian]))(t) == 0 {
 		t.Error("the result has deleted the names on the bad lines")
 	}
 	unsigned := m.prepare(t, deathsMatch, rollOf(150, 2))
 	// The rules change too, but that is not why the result ends.
-	replaceInFile(t, filepath.Join(m.Config(t, demo.Minzheng).Rules, "unlisted.yaml"), "P30D", "P20D")
-	m.publish(t, demo.Minzheng)
-	suspension := node.Suspension{Operators: []exchange.Operator{matchSupervisor}}
-	got(m.Site(demo.Zhujian).Suspend(soon(t), m.HTTP, exchange.SecurityAdmin, suspension))(t)
+	replaceInFile(t, filepath.Join(m.Config(t, demodata.Minzheng).Rules, "unlisted.yaml"), "P30D", "P20D")
+	m.publish(t, demodata.Minzheng)
+	suspension := admin.Suspension{Operators: []exchange.Operator{matchSupervisor}}
+	got(m.Site(demodata.Zhujian).Suspend(soon(t), m.HTTP, exchange.SecurityAdmin, suspension))(t)
 	now := got(m.api().Match(soon(t), done.ID))(t)
 	if now.Counts != nil || now.Problem.Code != exchange.DenySupervisor {
 		t.Errorf("after the supervisor's suspension: %+v, %+v", now.Counts, now.Problem)
 	}
 	m.Skew.Add(int64(exchange.RollLife))
-	check(t, node.ExpireMatches(t.Context(), m.Nodes[demo.Zhujian]))
-	if rolls, hits := m.chunks(t, demo.Zhujian); rolls != 0 || hits == 0 {
+	check(t, node.ExpireMatches(t.Context(), m.Nodes[demodata.Zhujian]))
+	if rolls, hits := m.chunks(t, demodata.Zhujian); rolls != 0 || hits == 0 {
 		t.Errorf("after a day the requester has %d chunks of rolls and %d of hits", rolls, hits)
 	}
-	if names := got(node.MatchNameChunks(m.Nodes[demo.Zhujian]))(t); names != 0 {
+	if names := got(node.MatchNameChunks(m.Nodes[demodata.Zhujian]))(t); names != 0 {
 		t.Errorf("after a day the requester has %d chunks of names on bad lines", names)
 	}
 	if state := got(m.api().Match(soon(t), unsigned.ID))(t).State; state != matches.Failed {
 		t.Errorf("the unsigned match is %s", state)
 	}
 	wait.Until(t, "the holder has deleted its rolls and results", func() bool {
-		rolls, hits := m.chunks(t, demo.Minzheng)
+		rolls, hits := m.chunks(t, demodata.Minzheng)
 		return rolls+hits == 0
 	})
 	m.Skew.Store(int64(done.Form.NotAfter.Sub(nodetest.Now())))
-	check(t, node.ExpireMatches(t.Context(), m.Nodes[demo.Zhujian]))
-	if _, hits := m.chunks(t, demo.Zhujian); hits != 0 {
+	check(t, node.ExpireMatches(t.Context(), m.Nodes[demodata.Zhujian]))
+	if _, hits := m.chunks(t, demodata.Zhujian); hits != 0 {
 		t.Errorf("%d pages of hits have outlasted their duty", hits)
 	}
 }

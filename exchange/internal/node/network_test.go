@@ -3,8 +3,9 @@ package node_test
 import (
 	"testing"
 
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 )
 
 // A scenario runs on a shared cluster of six nodes. It uses its own case numbers, leaves every node running, and must
@@ -15,11 +16,11 @@ type scenario struct {
 }
 
 // play starts the cluster and runs the scenarios one after another.
-func (n *network) play(t *testing.T, scenarios []scenario, configure ...func(*node.Config)) {
+func (n *network) play(t *testing.T, scenarios []scenario, configure ...func(*host.Config)) {
 	giveKeys(t, n)
 	giveUnits(t, n)
 	configure = append(configure, fetchedLists(t, n, ownSystems(t, &n.Log)))
-	n.Configure = func(c *node.Config) {
+	n.Configure = func(c *host.Config) {
 		for _, change := range configure {
 			change(c)
 		}
@@ -64,7 +65,7 @@ func TestNetwork(t *testing.T) {
 		{"bad input", badInput},
 		{"smuggled requests", smuggledRequests},
 		{"metrics", metricsAsDocumented},
-		{"record kinds", func(t *testing.T, n *network) { node.CheckRecordKinds(t, n.Nodes[demo.Zhujian]) }},
+		{"record kinds", func(t *testing.T, n *network) { node.CheckRecordKinds(t, n.Nodes[demodata.Zhujian]) }},
 		{"ledger pages", ledgerPages},
 		{"who looked", whoLooked},
 		{"signed requests", signedRequests},

@@ -68,7 +68,7 @@ type Node struct {
 // failure on the way takes apart what was opened.
 //
 // A host of a pair needs Serve.
-func Start(ctx context.Context, cfg Config, o Options) (*Node, error) {
+func Start(ctx context.Context, cfg host.Config, o host.Options) (*Node, error) {
 	n, err := start(ctx, cfg, o, standby.RoleChange{})
 	if err == nil && n.pair.passive != nil {
 		return nil, errors.Join(errors.New("this department has two hosts: run the node with Serve"), n.Stop(ctx))
@@ -90,7 +90,7 @@ func runSteps(steps []step) error {
 	return nil
 }
 
-func start(ctx context.Context, cfg Config, o Options, role standby.RoleChange) (*Node, error) {
+func start(ctx context.Context, cfg host.Config, o host.Options, role standby.RoleChange) (*Node, error) {
 	run, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	n := &Node{host: host.New(cfg, o), cancel: cancel}
 	n.host.Mode, n.pair = role.Mode, pair{node: n, start: role}

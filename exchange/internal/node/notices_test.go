@@ -10,6 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -20,13 +21,14 @@ func notices(t *testing.T, n *network) {
 	const boss exchange.Operator = "op-0601" // on every department's roster as supervisor
 	asked := map[string]exchange.Answer{}
 	for _, number := range []exchange.Case{"ZJ-TOLD", "ZJ-LATER"} {
-		a := n.ask(t, demo.Zhujian, question(demo.Wife(), number, n.consent(t, form(demo.Wife(), number, 1)).ID))
+		a := n.ask(t, demodata.Zhujian, question(demo.Wife(), number, n.consent(t, form(demo.Wife(), number, 1)).ID))
 		asked[a.ID] = a
 	}
 	ours := func() (due []exchange.OwedNotice) { // others ask meanwhile
 		t.Helper()
 		for cursor, first := "", true; first || cursor != ""; first = false {
-			list, next, err := n.Clients[demo.Zhujian].DueNotices(soon(t), exchange.Page{Cursor: cursor, Limit: 200})
+			list, next, err := n.Clients[demodata.Zhujian].DueNotices(soon(t), exchange.Page{Cursor: cursor,
+				Limit: 200})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -44,19 +46,19 @@ func notices(t *testing.T, n *network) {
 		t.Fatalf("%d notices are due for two answers", len(due))
 	}
 	for _, o := range due {
-		if o.Subject != demo.Wife() || o.Holder != demo.Minzheng || o.Receipt != asked[o.ID].Receipt || !strings.Contains(o.Text, string(o.Case)) ||
+		if o.Subject != demo.Wife() || o.Holder != demodata.Minzheng || o.Receipt != asked[o.ID].Receipt || !strings.Contains(o.Text, string(o.Case)) ||
 			strings.Contains(o.Text+o.TextEN, demo.HusbandName) {
 			t.Errorf("the notice about entry %d: %s", o.Receipt.Index, o.Text)
 		}
 	}
-	n.listed(t, demo.Zhujian, "due")
+	n.listed(t, demodata.Zhujian, "due")
 	told, later := due[0], due[1]
-	if o, err := n.Clients[demo.Zhujian].DeliverNotice(soon(t), told.ID, exchange.Delivery{Channel: "sms",
+	if o, err := n.Clients[demodata.Zhujian].DeliverNotice(soon(t), told.ID, exchange.Delivery{Channel: "sms",
 		At: nodetest.Now()}); err != nil || o.State != exchange.NoticeDelivered {
 		t.Errorf("%s: %v", o.State, err)
 	}
 	until := nodetest.Now().Add(3 * time.Second)
-	if o, err := n.Clients[demo.Zhujian].DeferNotice(soon(t), later.ID, exchange.Deferral{Reason: exchange.ObstructsDuty, Until: until, Supervisor: boss}); err != nil || o.Deferred != 1 {
+	if o, err := n.Clients[demodata.Zhujian].DeferNotice(soon(t), later.ID, exchange.Deferral{Reason: exchange.ObstructsDuty, Until: until, Supervisor: boss}); err != nil || o.Deferred != 1 {
 		t.Errorf("%s: %v", o.State, err)
 	}
 	wait.Until(t, "the deferred notice is due again, and it alone", func() bool {
@@ -65,7 +67,7 @@ func notices(t *testing.T, n *network) {
 	})
 	var all []byte
 	for cursor, first := "", true; first || cursor != ""; first = false {
-		page, err := n.Nodes[demo.Zhujian].Notices(soon(t), cursor)
+		page, err := n.Nodes[demodata.Zhujian].Service().Notices(soon(t), cursor)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -80,10 +82,10 @@ func notices(t *testing.T, n *network) {
 	}
 	count := regexp.MustCompile(`(?m)^xinqiao_notices_undelivered\{state="due"\} [1-9]`)
 	wait.Until(t, "the metrics count what is due", func() bool {
-		_, served := n.Call(t, demo.Zhujian, "GET", "/metrics", "", nil)
+		_, served := n.Call(t, demodata.Zhujian, "GET", "/metrics", "", nil)
 		return count.Match(served)
 	})
-	if _, err := n.Clients[demo.Minzheng].DeliverNotice(soon(t), later.ID, exchange.Delivery{Channel: "sms",
+	if _, err := n.Clients[demodata.Minzheng].DeliverNotice(soon(t), later.ID, exchange.Delivery{Channel: "sms",
 		At: nodetest.Now()}); !exchange.Is(err, exchange.NotFound) {
 		t.Errorf("the holder tells in the requester's place: %v", err)
 	}

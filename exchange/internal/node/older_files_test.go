@@ -15,22 +15,23 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
 )
 
 // olderCatalogue restarts a node with catalogue files that publishing would refuse.
 func olderCatalogue(t *testing.T, n *network) {
-	const dept = demo.Weijian
+	const dept = demodata.Weijian
 	cfg := n.Config(t, dept)
-	original, _, err := node.ReadCatalogue(cfg.Catalogue, dept)
+	original, _, err := governance.ReadCatalogue(cfg.Catalogue, dept)
 	check(t, err)
 	write := func(extra ...exchange.CatalogueItem) {
 		check(t, os.WriteFile(cfg.Catalogue, got(json.Marshal(slices.Concat(original, extra)))(t), 0o600))
 	}
 	publish := func(extra ...exchange.CatalogueItem) error {
 		write(extra...)
-		_, err := n.Nodes[dept].PublishCatalogue(soon(t))
+		_, err := n.Nodes[dept].Publisher().PublishCatalogue(soon(t))
 		return err
 	}
 	entry := func(version uint32, title, unit string) exchange.CatalogueItem {
@@ -59,9 +60,10 @@ func olderCatalogue(t *testing.T, n *network) {
 			t.Errorf("a start has published %s: %+v", fault, inForce)
 		}
 	}
-	if !slices.ContainsFunc(node.Doctor(t.Context(), n.Site(dept).Config, n.Options(dept)), func(f node.Finding) bool {
-		return f.Reason == node.ReasonCatalogueRefused
-	}) {
+	if !slices.ContainsFunc(maintain.Doctor(t.Context(), n.Site(dept).Config, n.Options(dept)),
+		func(f maintain.Finding) bool {
+			return f.Reason == maintain.ReasonCatalogueRefused
+		}) {
 		t.Error("doctor does not report the file")
 	}
 	current = entry(3, "补贴", "元")
@@ -100,25 +102,25 @@ func (n *network) confirmHold(t *testing.T, dept exchange.Dept, name string) {
 
 // olderSignedFiles puts a rule and an operator back two versions after their removal, beside current signed files.
 func olderSignedFiles(t *testing.T, n *network) {
-	const dept = demo.Minzheng
+	const dept = demodata.Minzheng
 	cfg, site := n.Config(t, dept), n.Site(dept)
 	path := filepath.Join(cfg.Rules, "civil-marriage-record.yaml")
 	original := string(mustRead(t, path))
-	standing := func() node.Standing { return got(n.Nodes[dept].RuleStanding(soon(t)))(t) }
+	standing := func() governance.Standing { return got(n.Nodes[dept].Publisher().RuleStanding(soon(t)))(t) }
 	withRetention := func(period string) string { return strings.Replace(original, "P30D", period, 1) }
-	withOperators := func(ids ...exchange.Operator) node.Config {
+	withOperators := func(ids ...exchange.Operator) host.Config {
 		c := cfg
 		c.Operators = slices.Clone(cfg.Operators)
 		for _, id := range ids {
-			c.Operators = append(c.Operators, node.Operator{ID: id, Role: "case_handler"})
+			c.Operators = append(c.Operators, host.Operator{ID: id, Role: "case_handler"})
 		}
 		return c
 	}
-	publish := func(text string, c node.Config) {
+	publish := func(text string, c host.Config) {
 		check(t, os.WriteFile(path, []byte(text), 0o600))
 		check(t, errors.Join(site.SignRules(standing(), n.Now()), site.SignRoster(c.Operators, standing(), n.Now())))
-		got(n.Nodes[dept].Publish(soon(t)))(t)
-		got(n.Nodes[dept].PublishRoster(soon(t)))(t)
+		got(n.Nodes[dept].Publisher().Publish(soon(t)))(t)
+		got(n.Nodes[dept].Publisher().PublishRoster(soon(t)))(t)
 	}
 	publish(withRetention("P29D"), withOperators("leaver"))
 	older := t.TempDir()
@@ -140,12 +142,12 @@ func olderSignedFiles(t *testing.T, n *network) {
 			t.Error("it is signed without a confirmation")
 		}
 	}
-	rules := func(s node.Standing, text string) *governance.Signing {
+	rules := func(s governance.Standing, text string) *governance.Signing {
 		check(t, os.WriteFile(path, []byte(text), 0o600))
-		return &got(node.Signings(gm.Emmansun(), dept, cfg.Rules, s, n.Now(), n.Now().AddDate(1, 0, 0)))(t)[0]
+		return &got(governance.Signings(gm.Emmansun(), dept, cfg.Rules, s, n.Now(), n.Now().AddDate(1, 0, 0)))(t)[0]
 	}
-	roster := func(s node.Standing, ids ...exchange.Operator) *governance.Signing {
-		next := got(node.NextRoster(gm.Emmansun(), withOperators(ids...), s, n.Now(), n.Now().AddDate(1, 0, 0)))(t)
+	roster := func(s governance.Standing, ids ...exchange.Operator) *governance.Signing {
+		next := got(host.NextRoster(gm.Emmansun(), withOperators(ids...), s, n.Now(), n.Now().AddDate(1, 0, 0)))(t)
 		return &next.Signing
 	}
 	s := standing()
@@ -154,7 +156,7 @@ func olderSignedFiles(t *testing.T, n *network) {
 	wantRevived(roster(s, "first", "leaver", "third"), "leaver")
 	wantRevived(roster(s, "third"))
 
-	stopped := got(node.FoundingStanding(cfg.Genesis))(t) // it cannot tell what is new
+	stopped := got(governance.FoundingStanding(cfg.Genesis))(t) // it cannot tell what is new
 	wantRevived(rules(stopped, withRetention("P29D")), "minzheng-marriage-01 retain")
 	wantRevived(roster(stopped, "first", "leaver"), "leaver")
 
@@ -165,8 +167,8 @@ func olderSignedFiles(t *testing.T, n *network) {
 		check(t, site.SignRules(stopped, n.Now()))
 		check(t, site.SignRoster(withOperators("leaver", id).Operators, stopped, n.Now()))
 	}
-	_, errRules := n.Nodes[dept].Publish(soon(t))
-	_, errRoster := n.Nodes[dept].PublishRoster(soon(t))
+	_, errRules := n.Nodes[dept].Publisher().Publish(soon(t))
+	_, errRoster := n.Nodes[dept].Publisher().PublishRoster(soon(t))
 	if !errors.Is(errRules, governance.ErrForked) || !errors.Is(errRoster, governance.ErrForked) {
 		t.Errorf("publishing the rules gives %v, and the roster %v", errRules, errRoster)
 	}

@@ -17,7 +17,8 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/seal/sealtest"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/node/stamping"
 	"xinqiao/exchange/internal/supply/source/department"
 	"xinqiao/exchange/testkit/wait"
@@ -46,7 +47,7 @@ func olderServers(t *testing.T, n *network) {
 }
 
 func olderDatabase(t *testing.T, n *network) {
-	const dept = demo.Gongan
+	const dept = demodata.Gongan
 	file := n.Config(t, dept).Sources["register"].Database.URLFile
 	original := string(mustRead(t, file))
 	held := []string{"source:register"}
@@ -72,7 +73,7 @@ func olderDatabase(t *testing.T, n *network) {
 }
 
 func olderService(t *testing.T, n *network) {
-	const dept = demo.Shuiwu
+	const dept = demodata.Shuiwu
 	var asked atomic.Int32
 	answer := certificates(t)
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -85,18 +86,18 @@ func olderService(t *testing.T, n *network) {
 	authority := httptest.NewServer(http.NotFoundHandler()) // it only has to be this test's
 	t.Cleanup(authority.Close)
 	original := n.Configure
-	restart := func(configure func(*node.Config)) {
+	restart := func(configure func(*host.Config)) {
 		n.Stop(t, dept)
 		n.Configure = configure
 		n.Start(t, dept)
 		n.Ready(t)
 	}
-	with := func(name string) func(*node.Config) {
+	with := func(name string) func(*host.Config) {
 		root := filepath.Join(t.TempDir(), "root.pem")
 		check(t, os.WriteFile(root, tsatest.New(tsatest.Config{Now: time.Now}).Root, 0o600))
 		seals := filepath.Join(t.TempDir(), "seals.pem")
 		check(t, os.WriteFile(seals, sealtest.New(time.Now()).Roots, 0o600))
-		return func(c *node.Config) {
+		return func(c *host.Config) {
 			if original(c); c.Department != dept {
 				return
 			}
@@ -109,12 +110,12 @@ func olderService(t *testing.T, n *network) {
 		}
 	}
 	f := form(demo.Wife(), "ZJ-OLDER-SERVICE", 5)
-	f.Provider, f.Views = dept, []exchange.ItemView{{Item: demo.IncomeCertificate, View: value("year")}}
+	f.Provider, f.Views = dept, []exchange.ItemView{{Item: demodata.IncomeCertificate, View: value("year")}}
 	q := question(demo.Wife(), f.Case, n.consent(t, f).ID)
-	q.Holder, q.Item, q.Views = dept, demo.IncomeCertificate, []exchange.View{value("year")}
+	q.Holder, q.Item, q.Views = dept, demodata.IncomeCertificate, []exchange.View{value("year")}
 	wantAnswer := func(want string, calls int32) {
 		t.Helper()
-		_, body := n.Call(t, demo.Zhujian, "POST", "/api/v1/exchanges", client.NewKey(), inJSON(t, q))
+		_, body := n.Call(t, demodata.Zhujian, "POST", "/api/v1/exchanges", client.NewKey(), inJSON(t, q))
 		if !strings.Contains(string(body), want) || asked.Load() != calls {
 			t.Errorf("after %d calls of the service: %s", asked.Load(), body)
 		}

@@ -14,13 +14,16 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/core/event/webhook"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/oversight/syslog"
 )
 
 // editConfig changes a department's node.yaml.
-func (n *network) editConfig(t *testing.T, dept exchange.Dept, edit func(*node.Config)) {
+func (n *network) editConfig(t *testing.T, dept exchange.Dept, edit func(*host.Config)) {
 	t.Helper()
 	cfg := n.Config(t, dept)
 	edit(&cfg)
@@ -40,10 +43,10 @@ func (n *network) webhookSetter(t *testing.T, dept exchange.Dept) func(path, sec
 			text += "whsec_" + base64.StdEncoding.EncodeToString(bytes.Repeat([]byte{letter}, 32)) + "\n"
 		}
 		check(t, os.WriteFile(file, []byte(text), 0o600))
-		n.editConfig(t, dept, func(c *node.Config) {
+		n.editConfig(t, dept, func(c *host.Config) {
 			c.Systems[0].Webhook = nil
 			if path != "" {
-				c.Systems[0].Webhook = &node.Webhook{URL: receiver.URL + path, SecretFile: file}
+				c.Systems[0].Webhook = &webhook.Config{URL: receiver.URL + path, SecretFile: file}
 			}
 		})
 		got(n.Nodes[dept].ReloadSystems(t.Context()))(t)
@@ -65,7 +68,7 @@ func (n *network) wantWebhook(t *testing.T, dept exchange.Dept, want bool) {
 
 // olderSettings puts back a webhook, a proxy, a collector and a right of the counter that were removed.
 func olderSettings(t *testing.T, n *network) {
-	const dept = demo.Weijian
+	const dept = demodata.Weijian
 	original := mustRead(t, n.Site(dept).Config)
 	setWebhook := n.webhookSetter(t, dept)
 	for _, step := range []struct {
@@ -84,7 +87,7 @@ func olderSettings(t *testing.T, n *network) {
 
 	collector := httptest.NewServer(http.NotFoundHandler()) // it only has to be this test's
 	t.Cleanup(collector.Close)
-	n.editConfig(t, dept, func(c *node.Config) {
+	n.editConfig(t, dept, func(c *host.Config) {
 		c.TrustedProxies = []string{"127.0.0.0/8"}
 		c.Web.ProxyCertHeader = "X-Client-Cert"
 		c.Syslog = &syslog.Collector{Address: collector.Listener.Addr().String(), PlainTCP: true}
@@ -119,8 +122,8 @@ func olderSettings(t *testing.T, n *network) {
 	wantRead("X-Forwarded-For", false)
 	n.wantWebhook(t, dept, false)
 	var named []string
-	for _, f := range node.Doctor(t.Context(), n.Site(dept).Config, n.Options(dept)) {
-		if f.Reason == node.ReasonRestoreHold {
+	for _, f := range maintain.Doctor(t.Context(), n.Site(dept).Config, n.Options(dept)) {
+		if f.Reason == maintain.ReasonRestoreHold {
 			named = append(named, f.Value)
 		}
 	}

@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/loopback"
 	"xinqiao/exchange/testkit/wait"
@@ -117,7 +118,7 @@ func curlAndOpenSSL(t *testing.T, n *network) {
 	if err := os.WriteFile(ca, n.WebCA, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	in := func(name string) string { return filepath.Join(n.NodeDir(demo.Zhujian), name) }
+	in := func(name string) string { return filepath.Join(n.NodeDir(demodata.Zhujian), name) }
 	run := func(body []byte, args ...string) (answer []byte, says string, exit int) {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), "bash", append([]string{script}, args...)...)
@@ -129,7 +130,7 @@ func curlAndOpenSSL(t *testing.T, n *network) {
 		return out.Bytes(), errs.String(), cmd.ProcessState.ExitCode()
 	}
 	with := func(key string) []string {
-		return []string{"--node", n.Site(demo.Zhujian).URL + "/", "--system", "archive", "--key", in(key), "--ca", ca, "--lang", "en",
+		return []string{"--node", n.Site(demodata.Zhujian).URL + "/", "--system", "archive", "--key", in(key), "--ca", ca, "--lang", "en",
 			"--idempotency-key", "script-" + client.NewKey()}
 	}
 	c := n.consent(t, form(demo.Wife(), "ZJ-SCRIPT", 5))
@@ -146,8 +147,8 @@ func curlAndOpenSSL(t *testing.T, n *network) {
 			t.Fatalf("exit %d, %v: %s\n%s", exit, err, answer, says)
 		}
 	}
-	if got[0] != got[1] || len(n.accesses(t, demo.Minzheng, "ZJ-SCRIPT")) != 1 {
-		t.Errorf("one idempotency key gives %v and %d entries", got, len(n.accesses(t, demo.Minzheng, "ZJ-SCRIPT")))
+	if got[0] != got[1] || len(n.accesses(t, demodata.Minzheng, "ZJ-SCRIPT")) != 1 {
+		t.Errorf("one idempotency key gives %v and %d entries", got, len(n.accesses(t, demodata.Minzheng, "ZJ-SCRIPT")))
 	}
 	for name, c := range map[string]struct {
 		body []byte
@@ -206,8 +207,8 @@ func ownModule(t *testing.T, n *network) {
 		"denied":            {"", members, string(exchange.DenyNoAuthority)},
 		"nobody is trusted": {c.ID, t.TempDir(), "no certificates"},
 	} {
-		ask := exec.CommandContext(t.Context(), filepath.Join(dir, "ask", "ask"), "--node", n.Site(demo.Zhujian).URL, "--ca", ca, "--system", "counter",
-			"--key", filepath.Join(n.NodeDir(demo.Zhujian), "counter.key"), "--members", c.members, "--case", "ZJ-MODULE", "--subject", demo.Wife().ID, "--authority", c.consent)
+		ask := exec.CommandContext(t.Context(), filepath.Join(dir, "ask", "ask"), "--node", n.Site(demodata.Zhujian).URL, "--ca", ca, "--system", "counter",
+			"--key", filepath.Join(n.NodeDir(demodata.Zhujian), "counter.key"), "--members", c.members, "--case", "ZJ-MODULE", "--subject", demo.Wife().ID, "--authority", c.consent)
 		out, err := ask.CombinedOutput()
 		if (err == nil) != (name == "answered") || !strings.Contains(string(out), c.says) {
 			t.Errorf("%s: %v\n%s", name, err, out)

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 	"xinqiao/ledger/store"
 )
@@ -13,8 +13,8 @@ import (
 func TestOversightRecordKindsHaveRules(t *testing.T) {
 	t.Parallel()
 	n := found(t)
-	n.Start(t, demo.Zhujian)
-	cfg, _ := node.ReviewConfigs(n.Nodes[demo.Zhujian]) // all oversight components share cfg.DB
+	n.Start(t, demodata.Zhujian)
+	cfg, _ := node.ReviewConfigs(n.Nodes[demodata.Zhujian]) // all oversight components share cfg.DB
 	var got []string
 	for _, d := range cfg.DB.Declarations() {
 		got = append(got, d.Kind)

@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/citizen/inquiry"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 	"xinqiao/ledger/verify"
 )
@@ -19,7 +20,7 @@ import (
 // contributions asks for three months of the centre's own list, which another member relays.
 func (s selfService) contributions(monthsAgo exchange.Month) citizen.RecordRequest {
 	last := exchange.MonthOf(s.Now()) - monthsAgo
-	return citizen.RecordRequest{Holder: demo.Renshe, Item: demo.Contributions,
+	return citizen.RecordRequest{Holder: demodata.Renshe, Item: demodata.Contributions,
 		Params: exchange.Params{"months": exchange.Period{First: last - 2, Last: last}.String()}}
 }
 
@@ -67,7 +68,7 @@ func (s selfService) certificates(t *testing.T) {
 		r, _ := s.ownRequest(t)
 		r.Own.Certificate = &bad
 		check(t, proofs.Prove(ctx, &r, s.signChallenge(t, got(proofs.RecordChallenge(ctx, r))(t))))
-		_, err := node.UncheckedRequests(s.Nodes[demo.Renshe]).Ask(ctx, r)
+		_, err := node.UncheckedRequests(s.Nodes[demodata.Renshe]).Ask(ctx, r)
 		wantRefusal(t, string(fault)+" at the holder", err, exchange.DenyProof)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
@@ -28,7 +29,7 @@ type correcting struct {
 }
 
 func (s selfService) corrections(t *testing.T) {
-	c := correcting{s, node.OwnCorrections(s.Nodes[demo.Renshe])}
+	c := correcting{s, node.OwnCorrections(s.Nodes[demodata.Renshe])}
 	t.Run("only the holder and the person learn the content", c.keptValue)
 	t.Run("earlier recipients are told", c.recipients)
 	t.Run("a relayed list, and a person's limits", c.limits)
@@ -116,7 +117,7 @@ func (c correcting) keptValue(t *testing.T) {
 	}
 	_, err = c.file(t, who, ownMarriage(), form.Field)
 	wantRefusal(t, "another text for the field", err, exchange.CodeCorrection)
-	held := c.seenBy(t, demo.Minzheng, filed.ID)
+	held := c.seenBy(t, demodata.Minzheng, filed.ID)
 	if held.FiledBy != exchange.FiledBySubject || held.Value != form.Value || held.Wish != form.Text {
 		t.Errorf("the holder sees %+v", held)
 	}
@@ -125,26 +126,26 @@ func (c correcting) keptValue(t *testing.T) {
 	if list := got(c.portal.List(ctx, who))(t).Corrections; len(list) != 1 || list[0].Reason != "与档案一致" {
 		t.Errorf("the person sees %+v", list)
 	}
-	if x := c.seenBy(t, demo.Renshe, filed.ID); x.State != exchange.CorrectionKept || x.Subject != nil ||
+	if x := c.seenBy(t, demodata.Renshe, filed.ID); x.State != exchange.CorrectionKept || x.Subject != nil ||
 		x.Value+x.Wish+x.Reason != "" {
 		t.Errorf("the centre sees %+v", x)
 	}
-	got(c.Erase(t, demo.Minzheng, held.Access, ledger.EraseCourt))(t)
+	got(c.Erase(t, demodata.Minzheng, held.Access, ledger.EraseCourt))(t)
 	wait.Until(t, "erasure takes it off the list", func() bool {
 		return len(got(c.portal.List(ctx, who))(t).Corrections) == 0
 	})
 }
 
 func (c correcting) recipients(t *testing.T) {
-	period := exchange.RecallForm{Item: demo.MarriageRecord, From: c.Now(), Reason: "导出有误"}
+	period := exchange.RecallForm{Item: demodata.MarriageRecord, From: c.Now(), Reason: "导出有误"}
 	for i, field := range []exchange.Field{"marital_status", ""} {
 		form, q := got(demo.People())(t).HousingAbout(0, 900+i)
 		if field == "" {
 			q.Subject = demo.Unmarried()
 			form.Subject = q.Subject
 		}
-		q.Authority = got(c.Clients[demo.Zhujian].Register(t.Context(), client.NewKey(), form))(t).ID
-		earlier := got(c.Clients[demo.Zhujian].Ask(t.Context(), client.NewKey(), q))(t)
+		q.Authority = got(c.Clients[demodata.Zhujian].Register(t.Context(), client.NewKey(), form))(t).ID
+		earlier := got(c.Clients[demodata.Zhujian].Ask(t.Context(), client.NewKey(), q))(t)
 		who := c.logIn(t, q.Subject)
 		_, err := c.portal.File(t.Context(), who,
 			citizen.CorrectionForm{Access: fmt.Sprint(earlier.Receipt.Index), Field: field, Text: "有误"})
@@ -152,23 +153,23 @@ func (c correcting) recipients(t *testing.T) {
 		c.fetch(t, who, ownMarriage())
 		filed := got(c.file(t, who, ownMarriage(), field))(t)
 		c.answer(t, filed, "")
-		if _, err := c.Clients[demo.Zhujian].Once().Ask(t.Context(), client.NewKey(), q); err == nil ||
+		if _, err := c.Clients[demodata.Zhujian].Once().Ask(t.Context(), client.NewKey(), q); err == nil ||
 			exchange.AsError(err).Code != exchange.CodeSource {
 			t.Errorf("the unchanged %q is not withheld: %v", field, err)
 		}
 		c.confirmsInConsole(t, filed, q.Subject)
 		wait.Until(t, "the recipient is told", func() bool {
-			told := c.seenBy(t, demo.Zhujian, earlier.ID)
+			told := c.seenBy(t, demodata.Zhujian, earlier.ID)
 			return told.State == exchange.CorrectionDone && told.Field == field && told.FiledBy == ""
 		})
-		if x := c.seenBy(t, demo.Minzheng, filed.ID); x.Others != 1 {
+		if x := c.seenBy(t, demodata.Minzheng, filed.ID); x.Others != 1 {
 			t.Errorf("%d recipients, want only the department", x.Others)
 		}
 	}
 	period.To = c.Now()
-	signed := c.SignRecall(t, demo.Minzheng, period, exchange.OwnerAdmin, exchange.SecurityAdmin)
-	recall := got(admin.PublishRecall().Call(t.Context(), c.Admin(t, demo.Minzheng), signed))(t)
-	if to := recall.Recipients; len(to) != 1 || to[0].Department != demo.Zhujian {
+	signed := c.SignRecall(t, demodata.Minzheng, period, exchange.OwnerAdmin, exchange.SecurityAdmin)
+	recall := got(admin.PublishRecall().Call(t.Context(), c.Admin(t, demodata.Minzheng), signed))(t)
+	if to := recall.Recipients; len(to) != 1 || to[0].Department != demodata.Zhujian {
 		t.Errorf("the recall goes to %+v", to)
 	}
 }
@@ -210,7 +211,7 @@ func (c correcting) rows(t *testing.T) {
 		form = citizen.CorrectionForm{Access: record.Access, Field: row[len(row)-1].Name,
 			Row: map[exchange.Field]string{"month": month}, Text: "少了"}
 		x := got(c.portal.File(ctx, who, form))(t)
-		if wish := c.seenBy(t, demo.Renshe, x.ID).Wish; wish != `row {"month":"`+month+`"}: 少了` {
+		if wish := c.seenBy(t, demodata.Renshe, x.ID).Wish; wish != `row {"month":"`+month+`"}: 少了` {
 			t.Errorf("the holder's system reads %q", wish)
 		}
 		filed = append(filed, x)
@@ -236,7 +237,7 @@ func (c correcting) represented(t *testing.T) {
 	c.answer(t, got(c.portal.File(ctx, child, address))(t), "仍登记在和平路")
 	name := got(c.file(t, mother, ownHousehold(), "name"))(t)
 	c.answer(t, name, "与出生证一致")
-	if x := c.seenBy(t, demo.Gongan, name.ID); x.FiledBy != exchange.FiledByRepresentative {
+	if x := c.seenBy(t, demodata.Gongan, name.ID); x.FiledBy != exchange.FiledByRepresentative {
 		t.Errorf("the holder sees %+v", x)
 	}
 	if list := got(c.portal.List(ctx, mother))(t).Corrections; len(list) != 1 || list[0].Reason != "与出生证一致" {

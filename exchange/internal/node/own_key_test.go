@@ -13,7 +13,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
@@ -26,7 +27,7 @@ func (n *network) listsOf(d exchange.Dept) string {
 
 // fetchedLists has the holder fetch the revocation list of people's CA from a server, as from the CA,
 // and everything else be changed as change does.
-func fetchedLists(t *testing.T, n *network, change func(*node.Config)) func(*node.Config) {
+func fetchedLists(t *testing.T, n *network, change func(*host.Config)) func(*host.Config) {
 	t.Helper()
 	file, err := os.ReadFile(filepath.Join(n.Dir, "citizens", "wife.pem"))
 	if err != nil {
@@ -38,9 +39,9 @@ func fetchedLists(t *testing.T, n *network, change func(*node.Config)) func(*nod
 	}
 	srv := httptest.NewServer(http.FileServer(http.Dir(filepath.Join(n.Dir, "citizens"))))
 	t.Cleanup(srv.Close)
-	return func(c *node.Config) {
-		if change(c); c.Department == demo.Minzheng {
-			c.PersonCRL, c.PersonCRLFrom = n.listsOf(demo.Minzheng), []node.ListSource{{URL: srv.URL + "/crl.pem", CA: ca}}
+	return func(c *host.Config) {
+		if change(c); c.Department == demodata.Minzheng {
+			c.PersonCRL, c.PersonCRLFrom = n.listsOf(demodata.Minzheng), []host.ListSource{{URL: srv.URL + "/crl.pem", CA: ca}}
 		}
 	}
 }
@@ -49,10 +50,10 @@ func fetchedLists(t *testing.T, n *network, change func(*node.Config)) func(*nod
 // finds out for itself that it is their word, and the same key takes it back at the holder.
 func signedByThePerson(t *testing.T, n *network) {
 	const number exchange.Case = "ZJ-OWN"
-	wait.Until(t, "the holder has the CA's revocation list", func() bool { _, err := os.Stat(n.listsOf(demo.Minzheng)); return err == nil })
+	wait.Until(t, "the holder has the CA's revocation list", func() bool { _, err := os.Stat(n.listsOf(demodata.Minzheng)); return err == nil })
 	f := form(demo.Wife(), number, 5)
 	f.Channel, f.Evidence, f.Officers = "subject_key", nil, nil
-	at := n.Clients[demo.Zhujian]
+	at := n.Clients[demodata.Zhujian]
 	sign, err := at.ToSign(soon(t), f)
 	if err != nil {
 		t.Fatal(err)
@@ -91,17 +92,18 @@ func signedByThePerson(t *testing.T, n *network) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if a := n.ask(t, demo.Zhujian, question(demo.Wife(), number, info.ID)); a.Outcome != exchange.Allowed {
+	if a := n.ask(t, demodata.Zhujian, question(demo.Wife(), number, info.ID)); a.Outcome != exchange.Allowed {
 		t.Errorf("signed: %v", a.Reasons)
 	}
-	if _, err := n.Clients[demo.Minzheng].TakeBack(soon(t), info.ID, signature); !exchange.Is(err, exchange.Invalid) {
+	if _, err := n.Clients[demodata.Minzheng].TakeBack(soon(t), info.ID, signature); !exchange.Is(err,
+		exchange.Invalid) {
 		t.Errorf("the consent for its own withdrawal: %v", err)
 	}
-	gone, err := n.Clients[demo.Minzheng].TakeBack(soon(t), info.ID, byHand(sign.Withdrawal))
+	gone, err := n.Clients[demodata.Minzheng].TakeBack(soon(t), info.ID, byHand(sign.Withdrawal))
 	if err != nil || gone.State != "withdrawn" || gone.Receipt.Time.After(nodetest.Now().Add(time.Minute)) {
 		t.Errorf("taken back at the holder: %+v, %v", gone, err)
 	}
-	if a := n.ask(t, demo.Zhujian, question(demo.Wife(), number, info.ID)); len(a.Reasons) == 0 || a.Reasons[0].Code != exchange.DenyWithdrawn {
+	if a := n.ask(t, demodata.Zhujian, question(demo.Wife(), number, info.ID)); len(a.Reasons) == 0 || a.Reasons[0].Code != exchange.DenyWithdrawn {
 		t.Errorf("after that: %s %v", a.Outcome, a.Reasons)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -43,8 +44,8 @@ func BenchmarkOwnRecord(b *testing.B) {
 		ordinary += measure(func() {
 			cases++
 			form, q := people.HousingAbout(0, cases)
-			q.Authority = got(c.Clients[demo.Zhujian].Register(ctx, client.NewKey(), form))(b).ID
-			if a := got(c.Clients[demo.Zhujian].Ask(ctx, client.NewKey(), q))(b); a.Outcome != exchange.Allowed {
+			q.Authority = got(c.Clients[demodata.Zhujian].Register(ctx, client.NewKey(), form))(b).ID
+			if a := got(c.Clients[demodata.Zhujian].Ask(ctx, client.NewKey(), q))(b); a.Outcome != exchange.Allowed {
 				b.Fatal(a.Outcome, a.Reasons)
 			}
 		})

@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/citizen/inquiry"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/internal/privacy/ownrequest"
 	"xinqiao/exchange/internal/scenario/e2etest"
@@ -33,8 +34,8 @@ type selfService struct {
 }
 
 func newSelfService(c *centre) selfService {
-	c.logins, c.network, c.accesses = node.CitizenServices(c.Nodes[demo.Renshe])
-	records, acting := node.OwnRecordServices(c.Nodes[demo.Renshe])
+	c.logins, c.network, c.accesses = node.CitizenServices(c.Nodes[demodata.Renshe])
+	records, acting := node.OwnRecordServices(c.Nodes[demodata.Renshe])
 	return selfService{c, records, acting}
 }
 
@@ -46,11 +47,11 @@ func (c *centre) ownRecordTests(t *testing.T) {
 }
 
 func ownMarriage() citizen.RecordRequest {
-	return citizen.RecordRequest{Holder: demo.Minzheng, Item: demo.MarriageRecord}
+	return citizen.RecordRequest{Holder: demodata.Minzheng, Item: demodata.MarriageRecord}
 }
 
 func ownHousehold() citizen.RecordRequest {
-	return citizen.RecordRequest{Holder: demo.Gongan, Item: demo.HouseholdRecord}
+	return citizen.RecordRequest{Holder: demodata.Gongan, Item: demodata.HouseholdRecord}
 }
 
 func (s selfService) fetch(t *testing.T, who citizen.Login, r citizen.RecordRequest) citizen.OwnRecord {
@@ -109,18 +110,18 @@ func (s selfService) fetches(t *testing.T) {
 		t.Errorf("an absence: %+v", none)
 	}
 	month := exchange.MonthOf(s.Now())
-	paid := s.fetch(t, husband, citizen.RecordRequest{Holder: demo.Renshe, Item: demo.Contributions,
+	paid := s.fetch(t, husband, citizen.RecordRequest{Holder: demodata.Renshe, Item: demodata.Contributions,
 		Params: exchange.Params{"months": exchange.Period{First: month - 4, Last: month - 2}.String()}})
 	if len(paid.Rows) != 3 {
 		t.Errorf("the centre's own list: %+v", paid)
 	}
 	list, report := s.list(t, demo.Husband())
-	if a := list.Accesses; !report.Proven || a[0].ID != paid.Access || a[0].Requester != demo.Shuiwu ||
+	if a := list.Accesses; !report.Proven || a[0].ID != paid.Access || a[0].Requester != demodata.Shuiwu ||
 		a[1].ID != record.Access || a[1].Basis != string(exchange.BasisSubjectRequest) {
 		t.Errorf("the list: %+v", a)
 	}
 	s.verifyEvidence(t, list.Accesses[1])
-	if notices, _, err := s.Clients[demo.Renshe].DueNotices(t.Context(), exchange.Page{}); err != nil || len(notices) > 0 {
+	if notices, _, err := s.Clients[demodata.Renshe].DueNotices(t.Context(), exchange.Page{}); err != nil || len(notices) > 0 {
 		t.Errorf("the centre owes %d notices: %v", len(notices), err)
 	}
 }
@@ -136,7 +137,7 @@ func (s selfService) singleUse(t *testing.T) {
 	}
 	denied("a session alone", wife, ownMarriage(), citizen.Credentials{})
 	denied("a login's proof", wife, ownMarriage(), s.byKey(t))
-	denied("another item", wife, citizen.RecordRequest{Holder: demo.Zhujian, Item: demo.Properties}, proof)
+	denied("another item", wife, citizen.RecordRequest{Holder: demodata.Zhujian, Item: demodata.Properties}, proof)
 	husband := s.logIn(t, demo.Husband())
 	denied("her key for his record", husband, ownMarriage(),
 		s.signChallenge(t, got(s.records.Challenge(ctx, husband, ownMarriage()))(t)))
@@ -152,7 +153,7 @@ func (s selfService) singleUse(t *testing.T) {
 
 // ownRequest returns a request for one field of the wife's record, with her proof.
 func (s selfService) ownRequest(t *testing.T) (r ownrequest.Request, signed string) {
-	r = ownrequest.Request{Requester: demo.Renshe, Holder: demo.Minzheng, Item: demo.MarriageRecord, Subject: demo.Wife(),
+	r = ownrequest.Request{Requester: demodata.Renshe, Holder: demodata.Minzheng, Item: demodata.MarriageRecord, Subject: demo.Wife(),
 		Views: []exchange.View{value("marital_status")}, Purpose: "own-record", Matter: "000799001000"}
 	proofs := s.logins.(*inquiry.Service)
 	challenge := got(proofs.RecordChallenge(t.Context(), r))(t)
@@ -161,13 +162,13 @@ func (s selfService) ownRequest(t *testing.T) (r ownrequest.Request, signed stri
 }
 
 func (s selfService) forgedRequests(t *testing.T) {
-	dishonest := node.UncheckedRequests(s.Nodes[demo.Renshe])
+	dishonest := node.UncheckedRequests(s.Nodes[demodata.Renshe])
 	for name, forge := range map[string]func(*ownrequest.Request){
 		"another person": func(r *ownrequest.Request) { r.Subject = demo.Husband() },
 		"another field":  func(r *ownrequest.Request) { r.Views[0].Field = "spouse_name" },
 		"another item": func(r *ownrequest.Request) {
-			r.Holder = demo.Gongan
-			r.Item = demo.HouseholdRecord
+			r.Holder = demodata.Gongan
+			r.Item = demodata.HouseholdRecord
 			r.Views[0].Field = "name"
 		},
 		"no proof":       func(r *ownrequest.Request) { r.Own.Proof = nil },
@@ -192,7 +193,8 @@ func (s selfService) forgedRequests(t *testing.T) {
 	r.Clerk = "op-0417"
 	_, err := dishonest.Ask(t.Context(), r)
 	wantRefusal(t, "under an officer's name", err, exchange.DenyBadMessage)
-	_, err = s.Clients[demo.Renshe].Ask(t.Context(), client.NewKey(), exchange.Question{Holder: r.Holder, Item: r.Item,
+	_, err = s.Clients[demodata.Renshe].Ask(t.Context(), client.NewKey(), exchange.Question{Holder: r.Holder,
+		Item:    r.Item,
 		Subject: r.Subject, Views: r.Views, Purpose: r.Purpose, Matter: r.Matter, Case: r.Covered().Case,
 		Operator: exchange.PortalOperator, Authority: r.ID.String()})
 	wantRefusal(t, "by a system of the centre", err, exchange.CodeField)

@@ -10,9 +10,10 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/broker"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/ledger"
 )
@@ -21,14 +22,14 @@ import (
 // decisions. The present rules change none of it; a draft that is narrower here and wider
 // there changes exactly that.
 func pastDecisions(t *testing.T, n *network) {
-	replay := func(dept exchange.Dept, dir string) (all node.Replayed) {
+	replay := func(dept exchange.Dept, dir string) (all admin.Replayed) {
 		t.Helper()
-		req, err := node.ReadDraft(dir)
+		req, err := admin.ReadDraft(dir)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for first := true; first || req.Cursor != ""; first = false {
-			page, err := n.Nodes[dept].Replay(soon(t), req)
+			page, err := n.Nodes[dept].Query().Replay(soon(t), req)
 			if err != nil {
 				t.Fatalf("%s: %v", dept, err)
 			}
@@ -43,24 +44,26 @@ func pastDecisions(t *testing.T, n *network) {
 	} {
 		history(t, n)
 	}
-	gone := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-GONE", n.consent(t, form(demo.Wife(), "ZJ-GONE", 1)).ID))
-	if _, err := n.Erase(t, demo.Minzheng, gone.Receipt.Index, ledger.EraseRequest); err != nil {
+	gone := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-GONE",
+		n.consent(t, form(demo.Wife(), "ZJ-GONE", 1)).ID))
+	if _, err := n.Erase(t, demodata.Minzheng, gone.Receipt.Index, ledger.EraseRequest); err != nil {
 		t.Fatal(err)
 	}
 	c := n.consent(t, form(demo.Wife(), "ZJ-PAST", 5))
 	q := question(demo.Wife(), "ZJ-PAST", c.ID)
-	allowed := n.ask(t, demo.Zhujian, q)
+	allowed := n.ask(t, demodata.Zhujian, q)
 	q.Operator, q.Views = reviewer, q.Views[:1]
-	denied := n.ask(t, demo.Zhujian, q)
+	denied := n.ask(t, demodata.Zhujian, q)
 
 	n.Sync(t, n.All()...)
 	erased := uint64(0)
 	for _, dept := range n.All() {
 		r := replay(dept, n.Config(t, dept).Rules)
-		if len(r.Flips) > 0 || r.Unjudged[broker.GapFacts]+r.Unjudged[broker.GapAltered] > 0 {
+		if len(r.Flips) > 0 || r.Unjudged[party.GapFacts]+r.Unjudged[party.GapAltered] > 0 {
 			t.Errorf("%s under its present rules: %+v", dept, r)
 		}
-		if erased += r.Unjudged[broker.GapErased]; (dept == demo.Minzheng || dept == demo.Zhujian) && r.Decisions < 20 {
+		if erased += r.Unjudged[party.GapErased]; (dept == demodata.Minzheng || dept == demodata.Zhujian) &&
+			r.Decisions < 20 {
 			t.Errorf("%s has judged %d decisions again", dept, r.Decisions)
 		}
 	}
@@ -69,7 +72,7 @@ func pastDecisions(t *testing.T, n *network) {
 	}
 
 	draft := t.TempDir()
-	if err := os.CopyFS(draft, os.DirFS(n.Config(t, demo.Minzheng).Rules)); err != nil {
+	if err := os.CopyFS(draft, os.DirFS(n.Config(t, demodata.Minzheng).Rules)); err != nil {
 		t.Fatal(err)
 	}
 	path := filepath.Join(draft, "civil-marriage-record.yaml")
@@ -82,12 +85,12 @@ func pastDecisions(t *testing.T, n *network) {
 	if err := os.WriteFile(path, text, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	flips := map[uint64]node.Flip{}
-	for _, f := range replay(demo.Minzheng, draft).Flips {
+	flips := map[uint64]admin.Flip{}
+	for _, f := range replay(demodata.Minzheng, draft).Flips {
 		flips[f.Index] = f
 		lost := slices.Equal(f.Now, []exchange.Code{exchange.DenyField}) && len(f.Was) == 0
 		won := slices.Equal(f.Was, []exchange.Code{exchange.DenyOperator}) && len(f.Now) == 0
-		if !lost && !won || f.Holder != demo.Minzheng || f.Item != demo.MarriageRecord {
+		if !lost && !won || f.Holder != demodata.Minzheng || f.Item != demodata.MarriageRecord {
 			t.Errorf("changed: %+v", f)
 		}
 	}
@@ -95,15 +98,15 @@ func pastDecisions(t *testing.T, n *network) {
 		t.Errorf("entries %d and %d are not among those changed: %v", allowed.Receipt.Index, denied.Receipt.Index, slices.Sorted(maps.Keys(flips)))
 	}
 
-	req, err := node.ReadDraft(draft)
+	req, err := admin.ReadDraft(draft)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.Nodes[demo.Zhujian].Replay(soon(t), req); err == nil {
+	if _, err := n.Nodes[demodata.Zhujian].Query().Replay(soon(t), req); err == nil {
 		t.Error("a department replays another's rules")
 	}
 	req.From = nodetest.Now().Add(time.Hour)
-	if r, err := n.Nodes[demo.Minzheng].Replay(soon(t), req); err != nil || r.Decisions > 0 {
+	if r, err := n.Nodes[demodata.Minzheng].Query().Replay(soon(t), req); err != nil || r.Decisions > 0 {
 		t.Errorf("the future: %+v, %v", r, err)
 	}
 }

@@ -22,6 +22,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/peer"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
@@ -183,9 +184,9 @@ const askDomain = "xinqiao/ask/v1"
 func (n *network) message(t *testing.T, m member) askMessage {
 	t.Helper()
 	now := nodetest.Now()
-	return askMessage{Suite: gm.Suite, Origin: n.Origin, ID: newID(t), Nonce: gm.Digest{1, 2, 3}, Requester: m.dept, Holder: demo.Minzheng,
-		RequesterCert: m.cert, HolderCert: gm.Emmansun().Sum(readPEM(t, filepath.Join(n.NodeDir(demo.Minzheng), "sign.pem"))),
-		Item: demo.MarriageRecord, Subject: demo.Wife(), Views: []exchange.View{value("marital_status")}, Purpose: demo.StoryPurpose,
+	return askMessage{Suite: gm.Suite, Origin: n.Origin, ID: newID(t), Nonce: gm.Digest{1, 2, 3}, Requester: m.dept, Holder: demodata.Minzheng,
+		RequesterCert: m.cert, HolderCert: gm.Emmansun().Sum(readPEM(t, filepath.Join(n.NodeDir(demodata.Minzheng), "sign.pem"))),
+		Item: demodata.MarriageRecord, Subject: demo.Wife(), Views: []exchange.View{value("marital_status")}, Purpose: demodata.StoryPurpose,
 		Matter: demo.StoryMatter, Case: caseMessage{Case: "ZJ-PEER"}, Operator: operatorMessage{Operator: handler},
 		Tag: ledger.Tag{1}, Epoch: ledger.Epoch(now), Issued: now.UnixMilli(), Expires: now.Add(time.Minute).UnixMilli()}
 }
@@ -211,7 +212,7 @@ func signAs(t *testing.T, m member, domain string, v any) []byte {
 // ledger has the attempt.
 func (n *network) denied(t *testing.T, m member, msg []byte) []exchange.Reason {
 	t.Helper()
-	out, err := m.client.Ask(t.Context(), demo.Minzheng, msg)
+	out, err := m.client.Ask(t.Context(), demodata.Minzheng, msg)
 	if err != nil {
 		t.Fatalf("no answer: %v", err)
 	}
@@ -227,13 +228,13 @@ func (n *network) denied(t *testing.T, m member, msg []byte) []exchange.Reason {
 	if err := errors.Join(canon.Unmarshal(r.Denial, &s), canon.Unmarshal(s.Body, &d)); err != nil {
 		t.Fatal(err)
 	}
-	if !gm.Emmansun().Verify(n.Site(demo.Minzheng).Key, gm.Preimage("xinqiao/answer/v1", s.Body), s.Sig) {
+	if !gm.Emmansun().Verify(n.Site(demodata.Minzheng).Key, gm.Preimage("xinqiao/answer/v1", s.Body), s.Sig) {
 		t.Error("the denial is not signed by the holder")
 	}
 	if d.Outcome != exchange.Refused || d.Requester != m.dept || d.Entry != r.Entry {
 		t.Errorf("the denial says %s to %s", d.Outcome, d.Requester)
 	}
-	rows, _, err := n.Clients[demo.Minzheng].Search(soon(t), exchange.LedgerQuery{Kind: "access", Dept: m.dept, Page: exchange.Page{Limit: 200}})
+	rows, _, err := n.Clients[demodata.Minzheng].Search(soon(t), exchange.LedgerQuery{Kind: "access", Dept: m.dept, Page: exchange.Page{Limit: 200}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -248,7 +249,7 @@ func (n *network) denied(t *testing.T, m member, msg []byte) []exchange.Reason {
 // attempt is denied under its code, stands on the ledger in the name of the
 // department whose connection it came over, and opens nothing.
 func strangeRequests(t *testing.T, n *network) {
-	bad, owner := n.turn(t, demo.Weijian), n.turn(t, demo.Zhujian)
+	bad, owner := n.turn(t, demodata.Weijian), n.turn(t, demodata.Zhujian)
 	if reasons := n.denied(t, bad, signAs(t, bad, askDomain, n.message(t, bad))); has(reasons, exchange.DenyBadMessage) || !has(reasons, exchange.DenyNoAuthority) {
 		t.Fatalf("the message that is in form is denied for %v", reasons)
 	}
@@ -274,11 +275,11 @@ func strangeRequests(t *testing.T, n *network) {
 		{"bit of the signature", func() []byte { return flip(good(), -1) }, exchange.CodeSignature},
 		{"bit of the body", func() []byte { return flip(good(), 40) }, exchange.CodeSignature},
 		{"another's signed request", func() []byte { return signAs(t, owner, askDomain, n.message(t, owner)) }, exchange.CodeSignature},
-		{"in another's name", with(func(m *askMessage) { m.Requester = demo.Zhujian }), exchange.CodeSignature},
-		{"in another's name and certificate", with(func(m *askMessage) { m.Requester, m.RequesterCert = demo.Zhujian, owner.cert }), exchange.CodeSignature},
+		{"in another's name", with(func(m *askMessage) { m.Requester = demodata.Zhujian }), exchange.CodeSignature},
+		{"in another's name and certificate", with(func(m *askMessage) { m.Requester, m.RequesterCert = demodata.Zhujian, owner.cert }), exchange.CodeSignature},
 		{"another certificate", with(func(m *askMessage) { m.RequesterCert = owner.cert }), exchange.CodeSignature},
 		{"signed as something else", func() []byte { return signAs(t, bad, ledger.DomainFrame, n.message(t, bad)) }, exchange.CodeSignature},
-		{"to another holder", with(func(m *askMessage) { m.Holder = demo.Gongan }), exchange.CodeAudience},
+		{"to another holder", with(func(m *askMessage) { m.Holder = demodata.Gongan }), exchange.CodeAudience},
 		{"to another certificate", with(func(m *askMessage) { m.HolderCert = owner.cert }), exchange.CodeAudience},
 		{"of another ledger", with(func(m *askMessage) { m.Origin = "other.example/ledger" }), exchange.CodeAudience},
 		{"suite", with(func(m *askMessage) { m.Suite = "SM-0" }), exchange.CodeSuite},
@@ -325,34 +326,34 @@ func realPerson() string {
 
 // replays: a request is its department's, once.
 func replays(t *testing.T, n *network) {
-	bad := n.turn(t, demo.Weijian)
+	bad := n.turn(t, demodata.Weijian)
 	m := n.message(t, bad)
 	msg := signAs(t, bad, askDomain, m)
-	first, err := bad.client.Ask(t.Context(), demo.Minzheng, msg)
+	first, err := bad.client.Ask(t.Context(), demodata.Minzheng, msg)
 	if err != nil {
 		t.Fatal(err)
 	}
-	again, err := bad.client.Ask(t.Context(), demo.Minzheng, msg)
+	again, err := bad.client.Ask(t.Context(), demodata.Minzheng, msg)
 	if err != nil || !bytes.Equal(first, again) {
 		t.Errorf("the same request gets another reply: %v", err)
 	}
 	m.Views = []exchange.View{value("spouse_name")}
-	if _, err := bad.client.Ask(t.Context(), demo.Minzheng, signAs(t, bad, askDomain, m)); exchange.AsError(err).Code != exchange.CodeReplay {
+	if _, err := bad.client.Ask(t.Context(), demodata.Minzheng, signAs(t, bad, askDomain, m)); exchange.AsError(err).Code != exchange.CodeReplay {
 		t.Errorf("the id with another request: %v", err)
 	}
-	other := n.turn(t, demo.Renshe)
+	other := n.turn(t, demodata.Renshe)
 	if reasons := n.denied(t, other, msg); !has(reasons, exchange.DenyBadMessage) {
 		t.Errorf("another department's copy is denied for %v", reasons)
 	}
 	for _, path := range []string{"/peer/v1/ask", "/peer/v1/frame", "/peer/v1/cosign", "/peer/v1/checkpoint"} {
-		if status := bad.raw(t, demo.Minzheng, path, "application/cbor", make([]byte, 2<<20)); status != http.StatusRequestEntityTooLarge && status != 0 {
+		if status := bad.raw(t, demodata.Minzheng, path, "application/cbor", make([]byte, 2<<20)); status != http.StatusRequestEntityTooLarge && status != 0 {
 			t.Errorf("2 MiB to %s: status %d", path, status)
 		}
-		if status := bad.raw(t, demo.Minzheng, path, "application/json", []byte("{}")); status != http.StatusUnsupportedMediaType {
+		if status := bad.raw(t, demodata.Minzheng, path, "application/json", []byte("{}")); status != http.StatusUnsupportedMediaType {
 			t.Errorf("JSON to %s: status %d", path, status)
 		}
 	}
-	if status := bad.raw(t, demo.Minzheng, "/api/v1/ledger/checkpoint", "application/cbor", nil); status != http.StatusNotFound {
+	if status := bad.raw(t, demodata.Minzheng, "/api/v1/ledger/checkpoint", "application/cbor", nil); status != http.StatusNotFound {
 		t.Errorf("another route: status %d", status)
 	}
 }
@@ -360,12 +361,13 @@ func replays(t *testing.T, n *network) {
 // forgedFrames: no voter proposes what its author has not signed, and what a
 // member may not decide stays without effect though it signs it.
 func forgedFrames(t *testing.T, n *network) {
-	bad := n.turn(t, demo.Weijian)
+	bad := n.turn(t, demodata.Weijian)
 	e := gm.Emmansun()
 	entry := func(author exchange.Dept) ledger.Entry {
 		return ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: newID(t), Author: author,
 			Origin: nodetest.Now().UnixMilli(),
-			Fact:   &ledger.FactChange{Type: ledger.FactMember, Key: string(demo.Minzheng), Action: ledger.Withdraw}}
+			Fact: &ledger.FactChange{Type: ledger.FactMember, Key: string(demodata.Minzheng),
+				Action: ledger.Withdraw}}
 	}
 	encode := func(x ledger.Entry) []byte {
 		b, err := x.Encode()
@@ -381,17 +383,17 @@ func forgedFrames(t *testing.T, n *network) {
 		}
 		return b
 	}
-	minzhengs := e.Sum(readPEM(t, filepath.Join(n.NodeDir(demo.Minzheng), "sign.pem")))
+	minzhengs := e.Sum(readPEM(t, filepath.Join(n.NodeDir(demodata.Minzheng), "sign.pem")))
 	own := frame(n.Origin, bad.dept, bad.cert, 1<<40, encode(entry(bad.dept)))
 	var forged []string // ids that must not appear
 	for name, f := range map[string]func() []byte{
 		"in another's name": func() []byte {
-			x := entry(demo.Minzheng)
+			x := entry(demodata.Minzheng)
 			forged = append(forged, x.ID.String())
-			return frame(n.Origin, demo.Minzheng, minzhengs, 1<<40, encode(x))
+			return frame(n.Origin, demodata.Minzheng, minzhengs, 1<<40, encode(x))
 		},
 		"with another's entry": func() []byte {
-			x := entry(demo.Minzheng)
+			x := entry(demodata.Minzheng)
 			forged = append(forged, x.ID.String())
 			return frame(n.Origin, bad.dept, bad.cert, 1<<40, encode(x))
 		},
@@ -416,7 +418,7 @@ func forgedFrames(t *testing.T, n *network) {
 		"nothing":              func() []byte { return nil },
 	} {
 		msg := f()
-		for _, to := range []exchange.Dept{demo.Gongan, demo.Minzheng, demo.Zhujian} {
+		for _, to := range []exchange.Dept{demodata.Gongan, demodata.Minzheng, demodata.Zhujian} {
 			if err := bad.client.Forward(t.Context(), to, msg); !errors.Is(err, ledger.ErrNotProposed) {
 				t.Errorf("%s to %s: %v", name, to, err)
 			}
@@ -424,7 +426,7 @@ func forgedFrames(t *testing.T, n *network) {
 	}
 	n.overreach(t, bad, entry(bad.dept))
 	n.consent(t, form(demo.Elder(), "ZJ-FRAMES", 1)) // something true behind it all
-	if rows := n.rows(t, demo.Gongan, func(r exchange.LedgerRow) bool { return slices.Contains(forged, r.Entry) }); len(rows) > 0 {
+	if rows := n.rows(t, demodata.Gongan, func(r exchange.LedgerRow) bool { return slices.Contains(forged, r.Entry) }); len(rows) > 0 {
 		t.Errorf("forged entries stand on the ledger: %+v", rows)
 	}
 }
@@ -435,9 +437,10 @@ func (n *network) overreach(t *testing.T, bad member, expel ledger.Entry) {
 	t.Helper()
 	e := gm.Emmansun()
 	rules, consent := expel, expel
-	rules.ID, rules.Fact = newID(t), &ledger.FactChange{Type: ledger.FactRules, Key: string(demo.Minzheng), Action: ledger.Set, Content: []byte{0xa0}}
-	consent.ID, consent.Fact = newID(t), &ledger.FactChange{Type: ledger.FactAuthority, Key: newID(t).String(), Action: ledger.Set, Provider: demo.Minzheng,
-		Grantee: demo.Zhujian, NotAfter: nodetest.Now().Add(time.Hour).Unix(), MaxReads: 9, Commitment: gm.Digest{7}}
+	rules.ID, rules.Fact = newID(t), &ledger.FactChange{Type: ledger.FactRules, Key: string(demodata.Minzheng), Action: ledger.Set, Content: []byte{0xa0}}
+	consent.ID, consent.Fact = newID(t), &ledger.FactChange{Type: ledger.FactAuthority, Key: newID(t).String(), Action: ledger.Set, Provider: demodata.Minzheng,
+		Grantee: demodata.Zhujian, NotAfter: nodetest.Now().Add(time.Hour).Unix(), MaxReads: 9,
+		Commitment: gm.Digest{7}}
 	wanted := map[string]bool{}
 	var entries [][]byte
 	for _, x := range []ledger.Entry{expel, rules, consent} {
@@ -448,7 +451,7 @@ func (n *network) overreach(t *testing.T, bad member, expel ledger.Entry) {
 		entries, wanted[x.ID.String()] = append(entries, b), true
 	}
 	placed := func() []exchange.LedgerRow {
-		return n.rows(t, demo.Weijian, func(r exchange.LedgerRow) bool { return wanted[r.Entry] })
+		return n.rows(t, demodata.Weijian, func(r exchange.LedgerRow) bool { return wanted[r.Entry] })
 	}
 	wait.Until(t, "the frame is committed", func() bool {
 		body, hash := n.lastFrame(t, bad.dept)
@@ -456,7 +459,7 @@ func (n *network) overreach(t *testing.T, bad member, expel ledger.Entry) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, to := range []exchange.Dept{demo.Gongan, demo.Minzheng, demo.Zhujian} {
+		for _, to := range []exchange.Dept{demodata.Gongan, demodata.Minzheng, demodata.Zhujian} {
 			if bad.client.Forward(t.Context(), to, msg) == nil {
 				return true
 			}
@@ -493,11 +496,11 @@ func (n *network) lastFrame(t *testing.T, dept exchange.Dept) (ledger.FrameBody,
 // forgedHeads: no node cosigns a head that is not its own, or believes one that
 // too few have cosigned.
 func forgedHeads(t *testing.T, n *network) {
-	bad := n.turn(t, demo.Weijian)
+	bad := n.turn(t, demodata.Weijian)
 	e := gm.Emmansun()
 	var text string
 	wait.For(t, "there is a checkpoint", func() (err error) {
-		text, err = n.Clients[demo.Minzheng].Checkpoint(soon(t))
+		text, err = n.Clients[demodata.Minzheng].Checkpoint(soon(t))
 		return err
 	})
 	note, err := checkpoint.Parse([]byte(text))
@@ -510,7 +513,7 @@ func forgedHeads(t *testing.T, n *network) {
 		"smaller than known": {Size: 1, Root: gm.Digest{1}},
 		"empty":              {Size: 0, Root: gm.Digest{}},
 	} {
-		s, err := bad.client.Cosign(t.Context(), demo.Minzheng, head.Size, head.Root)
+		s, err := bad.client.Cosign(t.Context(), demodata.Minzheng, head.Size, head.Root)
 		if err == nil && head.Size > 0 {
 			t.Errorf("%s: %s cosigns it", name, s.Name)
 		}
@@ -525,8 +528,8 @@ func forgedHeads(t *testing.T, n *network) {
 		t.Fatal(err)
 	}
 	lent := mine
-	lent.Name = string(demo.Gongan)
-	lent.KeyHash = checkpoint.KeyHash(e, lent.Name, n.Site(demo.Gongan).Key)
+	lent.Name = string(demodata.Gongan)
+	lent.KeyHash = checkpoint.KeyHash(e, lent.Name, n.Site(demodata.Gongan).Key)
 	foreign := note
 	foreign.Origin = "other.example/ledger"
 	old := note
@@ -540,19 +543,19 @@ func forgedHeads(t *testing.T, n *network) {
 		"of another ledger":      string(foreign.Encode()),
 		"not a note":             strings.Repeat("x", 500),
 	} {
-		err := bad.client.Publish(t.Context(), demo.Minzheng, []byte(text))
+		err := bad.client.Publish(t.Context(), demodata.Minzheng, []byte(text))
 		if err == nil || exchange.KindOf(err) == exchange.Internal {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	now, err := n.Clients[demo.Minzheng].Checkpoint(soon(t))
+	now, err := n.Clients[demodata.Minzheng].Checkpoint(soon(t))
 	if err != nil || strings.Contains(now, hex.EncodeToString(fake.Root[:])) {
 		t.Errorf("the newest checkpoint: %v", err)
 	}
 	if held, err := checkpoint.Parse([]byte(now)); err != nil || held.Size >= fake.Size {
 		t.Errorf("the node holds a head of size %d, %v", held.Size, err)
 	}
-	if status, body := n.Call(t, demo.Minzheng, "GET", "/readyz", "", nil); status != http.StatusOK {
+	if status, body := n.Call(t, demodata.Minzheng, "GET", "/readyz", "", nil); status != http.StatusOK {
 		t.Errorf("after forged heads the node is not ready: %s", body)
 	}
 }

@@ -5,13 +5,9 @@ import (
 	"time"
 
 	"xinqiao/exchange/internal/broker"
-	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/node/metrics"
 	"xinqiao/ledger"
 )
-
-// ReasonQuota means that the department has used 80 % of a quota or more.
-const ReasonQuota = maintain.ReasonQuota
 
 // readQuotas returns the department's use of its quotas, or nothing while the ledger is behind or halted. Other
 // checks report that.

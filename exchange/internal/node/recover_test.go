@@ -8,18 +8,19 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/ledger"
 )
 
 // standingOf is a five-voter ledger's standing as dept gives it.
-func standingOf(dept exchange.Dept, change func(*node.StandingNode)) node.Standing {
-	s := node.Standing{Origin: "a/ledger", Seq: 3, Node: node.StandingNode{Department: dept, Size: 100, Root: strings.Repeat("ab", 32), Term: 4, Index: 40}}
-	for _, d := range []exchange.Dept{demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Shuiwu} {
-		s.Members = append(s.Members, node.StandingMember{Department: d, Member: ledger.Member{Name: "n", Voter: true}, Active: true, Version: 7, CertActive: true, Vote: node.Votes})
+func standingOf(dept exchange.Dept, change func(*governance.StandingNode)) governance.Standing {
+	s := governance.Standing{Origin: "a/ledger", Seq: 3, Node: governance.StandingNode{Department: dept, Size: 100, Root: strings.Repeat("ab", 32), Term: 4, Index: 40}}
+	for _, d := range []exchange.Dept{demodata.Gongan, demodata.Minzheng, demodata.Zhujian, demodata.Renshe,
+		demodata.Shuiwu} {
+		s.Members = append(s.Members, governance.StandingMember{Department: d, Member: ledger.Member{Name: "n", Voter: true}, Active: true, Version: 7, CertActive: true, Vote: governance.Votes})
 	}
-	s.Members = append(s.Members, node.StandingMember{Department: demo.Weijian, Member: ledger.Member{Name: "n"}, Active: true, Version: 8, Vote: node.Replicates})
+	s.Members = append(s.Members, governance.StandingMember{Department: demodata.Weijian, Member: ledger.Member{Name: "n"}, Active: true, Version: 8, Vote: governance.Replicates})
 	change(&s.Node)
 	return s
 }
@@ -29,20 +30,20 @@ func standingOf(dept exchange.Dept, change func(*node.StandingNode)) node.Standi
 // signed where a majority is left or somebody was overlooked.
 func TestRecoveryChooses(t *testing.T) {
 	t.Parallel()
-	same := func(*node.StandingNode) {}
-	lost := func(d ...exchange.Dept) node.Lost { return node.Lost{Voters: d, Reason: "a fire"} }
-	three := lost(demo.Zhujian, demo.Renshe, demo.Shuiwu)
+	same := func(*governance.StandingNode) {}
+	lost := func(d ...exchange.Dept) governance.Lost { return governance.Lost{Voters: d, Reason: "a fire"} }
+	three := lost(demodata.Zhujian, demodata.Renshe, demodata.Shuiwu)
 	for _, c := range []struct {
 		what            string
-		gongan, minzhen func(*node.StandingNode)
+		gongan, minzhen func(*governance.StandingNode)
 		want            exchange.Dept
 		size            uint64
 	}{
-		{"a longer log", same, func(n *node.StandingNode) { n.Index++ }, demo.Minzheng, 100},
-		{"a later term", func(n *node.StandingNode) { n.Term, n.Index = 5, 1 }, func(n *node.StandingNode) { n.Index++ }, demo.Gongan, 100},
-		{"who has verified more is who it is compared with", func(n *node.StandingNode) { n.Size, n.Root = 101, strings.Repeat("cd", 32) }, func(n *node.StandingNode) { n.Index++ }, demo.Minzheng, 101},
+		{"a longer log", same, func(n *governance.StandingNode) { n.Index++ }, demodata.Minzheng, 100},
+		{"a later term", func(n *governance.StandingNode) { n.Term, n.Index = 5, 1 }, func(n *governance.StandingNode) { n.Index++ }, demodata.Gongan, 100},
+		{"who has verified more is who it is compared with", func(n *governance.StandingNode) { n.Size, n.Root = 101, strings.Repeat("cd", 32) }, func(n *governance.StandingNode) { n.Index++ }, demodata.Minzheng, 101},
 	} {
-		s, changes, err := node.RecoveryOf([]node.Standing{standingOf(demo.Gongan, c.gongan), standingOf(demo.Minzheng, c.minzhen)}, three)
+		s, changes, err := governance.RecoveryOf([]governance.Standing{standingOf(demodata.Gongan, c.gongan), standingOf(demodata.Minzheng, c.minzhen)}, three)
 		if err != nil {
 			t.Fatalf("%s: %v", c.what, err)
 		}
@@ -67,32 +68,35 @@ func TestRecoveryChooses(t *testing.T) {
 	}
 	withdrawn := three
 	withdrawn.Withdraw = true
-	if _, changes, err := node.RecoveryOf([]node.Standing{standingOf(demo.Gongan, same), standingOf(demo.Minzheng, same)}, withdrawn); err != nil || len(changes) != 4 || changes[3].Action != ledger.Withdraw {
+	if _, changes, err := governance.RecoveryOf([]governance.Standing{standingOf(demodata.Gongan, same), standingOf(demodata.Minzheng, same)}, withdrawn); err != nil || len(changes) != 4 || changes[3].Action != ledger.Withdraw {
 		t.Errorf("withdrawn: %+v, %v", changes, err)
 	}
 
-	both := []node.Standing{standingOf(demo.Gongan, same), standingOf(demo.Minzheng, same)}
-	other := standingOf(demo.Minzheng, same)
+	both := []governance.Standing{standingOf(demodata.Gongan, same), standingOf(demodata.Minzheng, same)}
+	other := standingOf(demodata.Minzheng, same)
 	other.Origin = "b/ledger"
 	for _, c := range []struct {
 		what      string
-		standings []node.Standing
-		lost      node.Lost
+		standings []governance.Standing
+		lost      governance.Lost
 		kind      error
 	}{
 		{"nobody is left", nil, three, nil},
-		{"a majority is left", append(both, standingOf(demo.Zhujian, same)), lost(demo.Renshe, demo.Shuiwu), node.ErrNotLost},
-		{"one is overlooked", both, lost(demo.Zhujian, demo.Renshe), node.ErrNotLost},
-		{"one is lost and has told", append(both, standingOf(demo.Zhujian, same)), three, node.ErrNotLost},
-		{"one told twice", append(both, both[0]), three, node.ErrNotLost},
-		{"one that never voted is lost", both, lost(demo.Zhujian, demo.Renshe, demo.Shuiwu, demo.Weijian), node.ErrNotLost},
-		{"one that is unknown is lost", both, lost(demo.Zhujian, demo.Renshe, demo.Shuiwu, "huanbao"), node.ErrNotLost},
-		{"a leader is known", []node.Standing{both[0], standingOf(demo.Minzheng, func(n *node.StandingNode) { n.Leader = demo.Shuiwu })}, three, node.ErrNotLost},
-		{"two ledgers", []node.Standing{both[0], other}, three, node.ErrRecovery},
-		{"a standing without a node", []node.Standing{both[0], standingOf("", same)}, three, nil},
-		{"no reason", both, node.Lost{Voters: three.Voters}, ledger.ErrFormat},
+		{"a majority is left", append(both, standingOf(demodata.Zhujian, same)), lost(demodata.Renshe, demodata.Shuiwu), governance.ErrNotLost},
+		{"one is overlooked", both, lost(demodata.Zhujian, demodata.Renshe), governance.ErrNotLost},
+		{"one is lost and has told", append(both, standingOf(demodata.Zhujian, same)), three, governance.ErrNotLost},
+		{"one told twice", append(both, both[0]), three, governance.ErrNotLost},
+		{"one that never voted is lost", both, lost(demodata.Zhujian, demodata.Renshe, demodata.Shuiwu, demodata.Weijian), governance.ErrNotLost},
+		{"one that is unknown is lost", both, lost(demodata.Zhujian, demodata.Renshe, demodata.Shuiwu, "huanbao"),
+			governance.ErrNotLost},
+		{"a leader is known", []governance.Standing{both[0], standingOf(demodata.Minzheng,
+			func(n *governance.StandingNode) { n.Leader = demodata.Shuiwu })}, three, governance.ErrNotLost},
+		{"two ledgers", []governance.Standing{both[0], other}, three, governance.ErrRecovery},
+		{"a standing without a node", []governance.Standing{both[0], standingOf("", same)}, three, nil},
+		{"no reason", both, governance.Lost{Voters: three.Voters}, ledger.ErrFormat},
 	} {
-		if _, _, err := node.RecoveryOf(c.standings, c.lost); err == nil || c.kind != nil && !errors.Is(err, c.kind) {
+		if _, _, err := governance.RecoveryOf(c.standings, c.lost); err == nil || c.kind != nil &&
+			!errors.Is(err, c.kind) {
 			t.Errorf("%s: %v", c.what, err)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger/verify"
 )
@@ -25,13 +26,13 @@ func TestRotationUnderLoad(t *testing.T) {
 	var stop atomic.Bool
 	wait := n.load(t, &stop)
 	var renewed [][]byte
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian, demo.Gongan, demo.Minzheng} {
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian, demodata.Gongan, demodata.Minzheng} {
 		renewed = append(renewed, n.rotate(t, dept))
 		if got := n.renew(t, dept, false); !got.Changed {
 			t.Errorf("%s: nothing has changed", dept)
 		}
 	}
-	if got := n.renew(t, demo.Minzheng, false); got.Changed {
+	if got := n.renew(t, demodata.Minzheng, false); got.Changed {
 		t.Error("a second call changes something")
 	}
 	stop.Store(true)
@@ -41,7 +42,7 @@ func TestRotationUnderLoad(t *testing.T) {
 	}
 	trust := n.trusts(t, renewed...)
 	for _, a := range []exchange.Answer{answers[0], answers[len(answers)/2], answers[len(answers)-1]} {
-		for _, dept := range []exchange.Dept{demo.Minzheng, demo.Weijian} {
+		for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Weijian} {
 			file, err := n.Clients[dept].Evidence(soon(t), a.Receipt.Index)
 			if err != nil {
 				t.Fatal(err)
@@ -50,21 +51,21 @@ func TestRotationUnderLoad(t *testing.T) {
 				t.Errorf("evidence from %s: %v", dept, err)
 			}
 		}
-		if again, err := n.Clients[demo.Zhujian].Answer(soon(t), a.ID); err != nil || len(again.Fields) != 2 {
+		if again, err := n.Clients[demodata.Zhujian].Answer(soon(t), a.ID); err != nil || len(again.Fields) != 2 {
 			t.Errorf("an answer from before, again: %v", err)
 		}
-		n.certified(t, demo.Zhujian, a, demo.HusbandName) // with the trust file from before the renewals
+		n.certified(t, demodata.Zhujian, a, demo.HusbandName) // with the trust file from before the renewals
 	}
 	n.Stop(t, n.All()...)
 	n.Start(t, n.All()...)
 	n.Ready(t)
 	for _, a := range []exchange.Answer{answers[0], answers[len(answers)-1]} {
-		if row, err := n.Clients[demo.Minzheng].Row(soon(t), a.Receipt.Index); err != nil || !row.Open || row.Case == "" {
+		if row, err := n.Clients[demodata.Minzheng].Row(soon(t), a.Receipt.Index); err != nil || !row.Open || row.Case == "" {
 			t.Errorf("a party cannot read its entry after the restart: %v", err)
 		}
 	}
 	c := n.consent(t, form(demo.Wife(), "ZJ-AFTER-1", 5))
-	if a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-AFTER-1", c.ID)); a.Outcome != exchange.Allowed {
+	if a := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-AFTER-1", c.ID)); a.Outcome != exchange.Allowed {
 		t.Errorf("after the restart: %s for %v", a.Outcome, a.Reasons)
 	}
 }
@@ -75,16 +76,16 @@ func TestRotationOfALostKey(t *testing.T) {
 	t.Parallel()
 	n := grow(t)
 	c := n.consent(t, form(demo.Wife(), "ZJ-LOST-1", 5))
-	before := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-LOST-1", c.ID))
+	before := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-LOST-1", c.ID))
 	if before.Outcome != exchange.Allowed {
 		t.Fatalf("%s for %v", before.Outcome, before.Reasons)
 	}
-	filed := forger{network: n, page: n.certified(t, demo.Zhujian, before)}
-	made := n.rotate(t, demo.Minzheng)
-	n.renew(t, demo.Minzheng, true)
-	n.reaches(t, demo.Weijian, before.Receipt.Index)
+	filed := forger{network: n, page: n.certified(t, demodata.Zhujian, before)}
+	made := n.rotate(t, demodata.Minzheng)
+	n.renew(t, demodata.Minzheng, true)
+	n.reaches(t, demodata.Weijian, before.Receipt.Index)
 	wait.Until(t, "evidence of what was signed before says that the key was forgotten since", func() bool {
-		file, err := n.Clients[demo.Weijian].Evidence(soon(t), before.Receipt.Index)
+		file, err := n.Clients[demodata.Weijian].Evidence(soon(t), before.Receipt.Index)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -95,12 +96,12 @@ func TestRotationOfALostKey(t *testing.T) {
 		return len(r.Entries) == 3 && r.Entries[2].Fact == "set cert minzheng" && r.Entries[2].Index > before.Receipt.Index
 	})
 	wait.Until(t, "the requester's node does not hand the answer out again", func() bool {
-		_, err := n.Clients[demo.Zhujian].Answer(soon(t), before.ID)
+		_, err := n.Clients[demodata.Zhujian].Answer(soon(t), before.ID)
 		return exchange.Is(err, exchange.Denied)
 	})
-	n.noCertificate(t, demo.Zhujian, before)
-	filed.wantRefused(t, filed.download(t, demo.Zhujian, func(*verify.StatedResponse) {}), "was revoked before")
-	a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-LOST-1", c.ID))
+	n.noCertificate(t, demodata.Zhujian, before)
+	filed.wantRefused(t, filed.download(t, demodata.Zhujian, func(*verify.StatedResponse) {}), "was revoked before")
+	a := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-LOST-1", c.ID))
 	if a.Outcome != exchange.Refused || !has(a.Reasons, exchange.DenyMaterial) {
 		t.Errorf("material under the lost key: %s for %v", a.Outcome, a.Reasons)
 	}

@@ -18,8 +18,10 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
+	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/ledger/verify"
 )
@@ -74,9 +76,9 @@ func (n *network) rotate(t *testing.T, dept exchange.Dept) []byte {
 }
 
 // renew has the running node take what rotate made.
-func (n *network) renew(t *testing.T, dept exchange.Dept, forget bool) node.Renewed {
+func (n *network) renew(t *testing.T, dept exchange.Dept, forget bool) admin.Renewed {
 	t.Helper()
-	got, err := n.Nodes[dept].Renew(t.Context(), forget)
+	got, err := n.Nodes[dept].Host().Renew(t.Context(), forget)
 	if err != nil {
 		t.Fatalf("%s: %v", dept, err)
 	}
@@ -94,13 +96,14 @@ func (n *network) load(t *testing.T, stop *atomic.Bool) (wait func() []exchange.
 		wg.Go(func() {
 			for i := 0; !stop.Load(); i++ {
 				number := exchange.Case(fmt.Sprintf("ZJ-LOAD-%d-%d", worker, i))
-				info, err := n.Clients[demo.Zhujian].Register(soon(t), client.NewKey(), form(demo.Wife(), number, 5))
+				info, err := n.Clients[demodata.Zhujian].Register(soon(t), client.NewKey(), form(demo.Wife(), number,
+					5))
 				if err != nil {
 					t.Errorf("register: %v", err)
 					return
 				}
 				for range 3 {
-					a, err := n.Clients[demo.Zhujian].Ask(soon(t), client.NewKey(), question(demo.Wife(), number, info.ID))
+					a, err := n.Clients[demodata.Zhujian].Ask(soon(t), client.NewKey(), question(demo.Wife(), number, info.ID))
 					if err != nil || a.Outcome != exchange.Allowed || len(a.Fields) != 2 {
 						t.Errorf("ask: %s for %v, %v", a.Outcome, a.Reasons, err)
 						return
@@ -138,7 +141,7 @@ func (n *network) trusts(t *testing.T, renewed ...[]byte) verify.Trust {
 func TestRenewRefuses(t *testing.T) {
 	t.Parallel()
 	n := grow(t)
-	dir := n.NodeDir(demo.Minzheng)
+	dir := n.NodeDir(demodata.Minzheng)
 	in := func(name string) []byte {
 		b, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil {
@@ -151,7 +154,7 @@ func TestRenewRefuses(t *testing.T) {
 		"damaged":                  {"sign.pem": []byte("x")},
 		"missing":                  {"sign.pem": nil},
 		"the wrong way round":      {"sign.pem": good["enc.pem"], "enc.pem": good["sign.pem"]},
-		"another department's":     {"sign.pem": mustRead(t, filepath.Join(n.NodeDir(demo.Zhujian), "sign.pem"))},
+		"another department's":     {"sign.pem": mustRead(t, filepath.Join(n.NodeDir(demodata.Zhujian), "sign.pem"))},
 		"of a key not in the ring": {"enc.pem": n.strayCertificate(t)},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -165,7 +168,7 @@ func TestRenewRefuses(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if got, err := n.Nodes[demo.Minzheng].Renew(t.Context(), false); err == nil {
+			if got, err := n.Nodes[demodata.Minzheng].Host().Renew(t.Context(), false); err == nil {
 				t.Errorf("taken: %+v", got)
 			}
 			for file, content := range good {
@@ -176,18 +179,18 @@ func TestRenewRefuses(t *testing.T) {
 		})
 	}
 	// An older pair, as from a backup, does not come back into force.
-	n.rotate(t, demo.Minzheng)
-	n.renew(t, demo.Minzheng, false)
+	n.rotate(t, demodata.Minzheng)
+	n.renew(t, demodata.Minzheng, false)
 	for file, content := range good {
 		if err := os.WriteFile(filepath.Join(dir, file), content, 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if got := n.renew(t, demo.Minzheng, false); got.Changed {
+	if got := n.renew(t, demodata.Minzheng, false); got.Changed {
 		t.Error("the certificate from before is in force again")
 	}
 	c := n.consent(t, form(demo.Wife(), "ZJ-GOES-ON", 5))
-	if a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-GOES-ON", c.ID)); a.Outcome != exchange.Allowed {
+	if a := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-GOES-ON", c.ID)); a.Outcome != exchange.Allowed {
 		t.Errorf("afterwards: %s for %v", a.Outcome, a.Reasons)
 	}
 }
@@ -213,7 +216,7 @@ func (n *network) strayCertificate(t *testing.T) []byte {
 	if err != nil {
 		t.Fatal(err)
 	}
-	der, err := ca.Issue(cert.Request{Dept: string(demo.Minzheng), Usage: cert.Encryption, Key: keys.EncPublic(),
+	der, err := ca.Issue(cert.Request{Dept: string(demodata.Minzheng), Usage: cert.Encryption, Key: keys.EncPublic(),
 		Lifetime: time.Hour}, nodetest.Now())
 	if err != nil {
 		t.Fatal(err)
@@ -226,10 +229,10 @@ func (n *network) strayCertificate(t *testing.T) []byte {
 func TestRenewedWebCertificate(t *testing.T) {
 	t.Parallel()
 	n := foundOnRealClock(t)
-	n.Start(t, demo.Gongan)
-	dir := n.NodeDir(demo.Gongan)
+	n.Start(t, demodata.Gongan)
+	dir := n.NodeDir(demodata.Gongan)
 	serial := func() string {
-		c, err := tls.Dial("tcp", n.Config(t, demo.Gongan).Listen.Web, &tls.Config{RootCAs: n.HTTP.Transport.(*http.Transport).TLSClientConfig.RootCAs})
+		c, err := tls.Dial("tcp", n.Config(t, demodata.Gongan).Listen.Web, &tls.Config{RootCAs: n.HTTP.Transport.(*http.Transport).TLSClientConfig.RootCAs})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -241,7 +244,7 @@ func TestRenewedWebCertificate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cfg := n.Config(t, demo.Gongan)
+	cfg := n.Config(t, demodata.Gongan)
 	n.Skew.Store(int64(2 * time.Hour)) // by the node's clock; the client's is right
 	ended, endedKey, err := cert.IssueWeb(n.WebCA, mustRead(t, filepath.Join(n.Dir, "ca", "web-ca.key")), []string{"127.0.0.1"}, time.Now(), time.Hour)
 	if err != nil {
@@ -251,7 +254,7 @@ func TestRenewedWebCertificate(t *testing.T) {
 		if err := errors.Join(os.WriteFile(cfg.Web.Cert, bad[0], 0o644), os.WriteFile(cfg.Web.Key, bad[1], 0o600)); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := n.Nodes[demo.Gongan].Renew(t.Context(), false); err == nil || errors.Is(err, node.ErrNotInForce) || serial() != before {
+		if _, err := n.Nodes[demodata.Gongan].Host().Renew(t.Context(), false); err == nil || errors.Is(err, host.ErrNotInForce) || serial() != before {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -262,7 +265,7 @@ func TestRenewedWebCertificate(t *testing.T) {
 	var load sync.WaitGroup
 	load.Go(func() {
 		for !stop.Load() {
-			if status, _ := n.Call(t, demo.Gongan, "GET", "/livez", "", nil); status != http.StatusOK {
+			if status, _ := n.Call(t, demodata.Gongan, "GET", "/livez", "", nil); status != http.StatusOK {
 				t.Errorf("livez: %d", status)
 			}
 		}
@@ -271,7 +274,7 @@ func TestRenewedWebCertificate(t *testing.T) {
 	// all the same.
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 	defer cancel()
-	if _, err := n.Nodes[demo.Gongan].Renew(ctx, false); !errors.Is(err, node.ErrNotInForce) {
+	if _, err := n.Nodes[demodata.Gongan].Host().Renew(ctx, false); !errors.Is(err, host.ErrNotInForce) {
 		t.Errorf("without a ledger: %v", err)
 	}
 	after := serial()

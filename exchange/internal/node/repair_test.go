@@ -13,7 +13,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -25,9 +26,9 @@ func TestRepair(t *testing.T) {
 	n.ShardLeaves = 256
 	n.Start(t, n.All()...)
 	n.Ready(t)
-	shard := filepath.Join(n.Config(t, demo.Gongan).Data, "ledger.db.00000.shard")
-	n.seal(t, demo.Gongan)
-	n.Stop(t, demo.Gongan)
+	shard := filepath.Join(n.Config(t, demodata.Gongan).Data, "ledger.db.00000.shard")
+	n.seal(t, demodata.Gongan)
+	n.Stop(t, demodata.Gongan)
 	whole, err := os.ReadFile(shard)
 	if err != nil {
 		t.Fatal(err)
@@ -44,7 +45,7 @@ func TestRepair(t *testing.T) {
 		if err := os.WriteFile(shard, harm(bytes.Clone(whole)), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		done, err := node.Repair(t.Context(), n.Config(t, demo.Gongan), n.Options(demo.Gongan), readHere)
+		done, err := maintain.Repair(t.Context(), n.Config(t, demodata.Gongan), n.Options(demodata.Gongan), readHere)
 		if err != nil || len(done.Shards) != 1 || done.Shards[0].Leaves == 0 || done.Database != nil || done.Entries < 256 {
 			t.Fatalf("%s: %+v, %v", name, done, err)
 		}
@@ -52,7 +53,7 @@ func TestRepair(t *testing.T) {
 			t.Errorf("%s: the file is not what it was: %v", name, err)
 		}
 	}
-	n.Start(t, demo.Gongan)
+	n.Start(t, demodata.Gongan)
 	n.Ready(t)
 }
 
@@ -73,7 +74,7 @@ func (n *network) seal(t *testing.T, dept exchange.Dept) {
 		for i := range 16 {
 			wg.Go(func() {
 				f := form(demo.Wife(), exchange.Case(fmt.Sprintf("seal-%d-%d", round, i)), 1)
-				if _, err := n.Clients[demo.Zhujian].Register(soon(t), client.NewKey(), f); err != nil {
+				if _, err := n.Clients[demodata.Zhujian].Register(soon(t), client.NewKey(), f); err != nil {
 					t.Error(err)
 				}
 			})

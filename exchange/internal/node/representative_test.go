@@ -15,9 +15,11 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
 	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/internal/supply/source/export"
 	"xinqiao/exchange/lang"
@@ -68,11 +70,11 @@ func (r *representing) configure(t testing.TB, f *flowBack) {
 	r.write(t, policy.Parent, r.teen, demo.Wife().ID)
 	r.write(t, policy.AppointedGuardian, demo.Widow(), demo.Husband().ID, "'"+demo.Wife().ID+" ")
 	r.write(t, policy.LegalRepresentative, r.firm, demo.Wife().ID)
-	path := f.Config(t, demo.Minzheng).Catalogue
+	path := f.Config(t, demodata.Minzheng).Catalogue
 	var items []exchange.CatalogueItem
 	check(t, json.Unmarshal(mustRead(t, path), &items))
 	for kind, name := range registerItems() {
-		item := demo.Catalogue(demo.Minzheng)[0]
+		item := demodata.Catalogue(demodata.Minzheng)[0]
 		item.Item = name
 		item.NameField = ""
 		item.Fields = []exchange.CatalogueField{{Name: "actor_no", Title: "代表", TitleEN: "Representative", Type: "code",
@@ -120,12 +122,13 @@ func (r *representing) setUp(t *testing.T) {
 		listed += fmt.Sprintf("  - {kind: %s, holder: minzheng, item: %s, fields: [%s]}\n", kind, item,
 			strings.Join(registerFields(kind), ", "))
 		rule := fmt.Appendf(nil, registerRule, kind[:5], item, strings.Join(registerFields(kind), ": compare, "))
-		check(t, os.WriteFile(filepath.Join(r.Config(t, demo.Minzheng).Rules, string(kind[:5])+".yaml"), rule, 0o600))
+		check(t, os.WriteFile(filepath.Join(r.Config(t, demodata.Minzheng).Rules, string(kind[:5])+".yaml"), rule,
+			0o600))
 	}
 	authority := reorganisation{r.centre, r.AuthorityKeys(t)}
 	baseline := strings.Replace(string(mustRead(t, "../demo/rules/baseline.yaml")), "relationships:\n", listed, 1)
 	setBaseline := func(text string) {
-		standing := authority.standing(t, demo.Renshe, admin.StandingQuery{})
+		standing := authority.standing(t, demodata.Renshe, admin.StandingQuery{})
 		authority.order(t, standing, got(standing.NewBaseline([]byte(text)))(t))
 	}
 	setBaseline(strings.Replace(baseline, "organisations, fields: [actor_no", "organisations, fields: [actor_nr", 1))
@@ -136,22 +139,23 @@ func (r *representing) setUp(t *testing.T) {
 		}
 	}
 	wantMissing("no rule in force")
-	if found := authority.findings(t, demo.Minzheng, node.ReasonBrokenUse); strings.Count(found, "relationships:") != 1 ||
+	if found := authority.findings(t, demodata.Minzheng, maintain.ReasonBrokenUse); strings.Count(found, "relationships:") != 1 ||
 		!strings.Contains(found, "actor_nr of civil/organisations") {
 		t.Errorf("doctor on a misspelt field: %s", found)
 	}
 	setBaseline(baseline)
-	r.m.publish(t, demo.Minzheng)
+	r.m.publish(t, demodata.Minzheng)
 	wantMissing("no grant to renshe covers actor_no")
 	for kind, item := range registerItems() {
 		views := strings.Fields(strings.Join(registerFields(kind), ":compare ") + ":compare")
-		for _, dept := range []exchange.Dept{demo.Renshe, demo.Zhujian} {
-			wanted := &node.CharterGrant{Provider: demo.Minzheng, Requester: dept, Item: item, Scenario: "核实代办关系",
+		for _, dept := range []exchange.Dept{demodata.Renshe, demodata.Zhujian} {
+			wanted := &governance.CharterGrant{Provider: demodata.Minzheng, Requester: dept, Item: item,
+				Scenario: "核实代办关系",
 				Purposes: []exchange.Purpose{"own-record"}, Views: views, Basis: "民法典 第三十四条",
 				From: nodetest.Now().Add(-time.Hour), To: nodetest.Now().AddDate(1, 0, 0)}
-			id := got(r.Nodes[dept].Share(soon(t), node.ShareAct{Kind: "request", Wanted: wanted, Document: "函1号"}))(t).ID
-			for _, step := range []node.ShareAct{{Kind: "agree", Request: id, Document: "函2号"}, {Kind: "provide", Request: id}} {
-				got(admin.Share().Call(t.Context(), r.Admin(t, demo.Minzheng), step))(t)
+			id := got(r.Nodes[dept].Publisher().Share(soon(t), governance.ShareAct{Kind: "request", Wanted: wanted, Document: "函1号"}))(t).ID
+			for _, step := range []governance.ShareAct{{Kind: "agree", Request: id, Document: "函2号"}, {Kind: "provide", Request: id}} {
+				got(admin.Share().Call(t.Context(), r.Admin(t, demodata.Minzheng), step))(t)
 			}
 		}
 	}
@@ -185,7 +189,7 @@ func (r *representing) consentFor(t *testing.T, subject, by exchange.Subject, pa
 	if subject == demo.Child() {
 		form.Guardian.MinorsView = "agrees"
 	}
-	basis, err := r.Clients[demo.Zhujian].Register(t.Context(), client.NewKey(), form)
+	basis, err := r.Clients[demodata.Zhujian].Register(t.Context(), client.NewKey(), form)
 	q.Subject = subject
 	q.Supervisor = "op-0601"
 	q.Authority = basis.ID
@@ -194,7 +198,7 @@ func (r *representing) consentFor(t *testing.T, subject, by exchange.Subject, pa
 
 func (r *representing) wantReasons(t *testing.T, q exchange.Question, want ...exchange.Code) {
 	t.Helper()
-	a := got(r.Clients[demo.Zhujian].Ask(t.Context(), client.NewKey(), q))(t)
+	a := got(r.Clients[demodata.Zhujian].Ask(t.Context(), client.NewKey(), q))(t)
 	if !slices.Equal(policy.Codes(a.Reasons), want) {
 		t.Errorf("got %v, want %v", a.Reasons, want)
 	}
@@ -209,7 +213,7 @@ func (r *representing) mother(t *testing.T) {
 		t.Errorf("the child's record: %+v", record)
 	}
 	if offers := got(r.records.Offers(ctx, forChild))(t); slices.ContainsFunc(offers,
-		func(o citizen.Offer) bool { return o.Item == demo.Properties }) {
+		func(o citizen.Offer) bool { return o.Item == demodata.Properties }) {
 		t.Errorf("a rule without representatives is offered: %+v", offers)
 	}
 	masked := func(s exchange.Subject) string { return "**************" + s.ID[14:] }
@@ -226,18 +230,18 @@ func (r *representing) mother(t *testing.T) {
 	if report, err := r.download(t, r.accesses, forChild); err != nil || strings.Contains(report.Text("en"), string(q.Case)) {
 		t.Errorf("the download: %v\n%s", err, report.Text("en"))
 	}
-	if consents := got(r.network.Call(ctx, demo.Zhujian, forChild, "consents", nil))(t); strings.Contains(string(consents),
+	if consents := got(r.network.Call(ctx, demodata.Zhujian, forChild, "consents", nil))(t); strings.Contains(string(consents),
 		string(q.Case)) || !strings.Contains(string(consents), q.Authority) {
 		t.Errorf("consents: %s", consents)
 	}
-	_, err := r.network.Call(ctx, demo.Zhujian, forChild, "cases", nil)
+	_, err := r.network.Call(ctx, demodata.Zhujian, forChild, "cases", nil)
 	wantRefusal(t, "the child's cases", err, exchange.CodeScope)
 	r.wantStatement(t, demo.Child(), lang.EN, masked(demo.Wife())+" acted for you: gave a consent", string(q.Case), "May act")
 	r.wantStatement(t, demo.Wife(), lang.EN, "You acted for "+masked(demo.Child())+": used the portal")
 
 	// A confirmation serves neither another pair, nor a member that knows only its entry.
-	registers := node.Registers(r.Nodes[demo.Gongan])
-	guessed := exchange.RelationshipRef{Register: demo.Weijian, Entry: forChild.Relationship.Entry}
+	registers := node.Registers(r.Nodes[demodata.Gongan])
+	guessed := exchange.RelationshipRef{Register: demodata.Weijian, Entry: forChild.Relationship.Entry}
 	if !got(registers.MayAct(ctx, demo.Child(), demo.Wife(), forChild.Relationship))(t) ||
 		got(registers.MayAct(ctx, demo.Child(), demo.Husband(), forChild.Relationship))(t) ||
 		got(registers.MayAct(ctx, demo.Newborn(), demo.Wife(), forChild.Relationship))(t) ||
@@ -287,14 +291,14 @@ func (r *representing) guesses(t *testing.T) {
 func (r *representing) wantOnlyGuessesFlagged(t *testing.T) {
 	var flagged []uint64
 	wait.Until(t, "the register flags the clerk", func() bool {
-		flags, _, err := node.Detector(r.Nodes[demo.Weijian]).Flags(t.Context(), exchange.FlagQuery{})
+		flags, _, err := node.Detector(r.Nodes[demodata.Weijian]).Flags(t.Context(), exchange.FlagQuery{})
 		for _, f := range got(flags, err)(t) {
 			flagged = append(flagged, f.Entries...)
 		}
 		return flagged != nil
 	})
 	for _, a := range got(r.accesses.List(t.Context(), r.logIn(t, demo.Child())))(t).Accesses {
-		if slices.Contains(flagged, a.Index) && (a.Outcome != exchange.Refused || a.Requester != demo.Zhujian) {
+		if slices.Contains(flagged, a.Index) && (a.Outcome != exchange.Refused || a.Requester != demodata.Zhujian) {
 			t.Errorf("flagged: %+v", a)
 		}
 	}
@@ -302,7 +306,7 @@ func (r *representing) wantOnlyGuessesFlagged(t *testing.T) {
 
 func (r *representing) change(t *testing.T, kind policy.RelationshipKind, of exchange.Subject, cells ...string) {
 	r.write(t, kind, of, cells...)
-	got(admin.ReloadSources().Call(t.Context(), r.Admin(t, demo.Minzheng), admin.None{}))(t)
+	got(admin.ReloadSources().Call(t.Context(), r.Admin(t, demodata.Minzheng), admin.None{}))(t)
 }
 
 func (r *representing) guardian(t *testing.T) {
@@ -354,12 +358,12 @@ func (r *representing) blockedParent(t *testing.T) {
 func (r *representing) block(t *testing.T, subject, actor exchange.Subject) exchange.Block {
 	form := blockOf(actor)
 	form.Subject = []exchange.Subject{subject}
-	return got(r.Clients[demo.Minzheng].Block(t.Context(), client.NewKey(), form))(t)
+	return got(r.Clients[demodata.Minzheng].Block(t.Context(), client.NewKey(), form))(t)
 }
 
 // wantAddressees requires that the mother keeps her notice about the child, and that the father has lost both of his.
 func (r *representing) wantAddressees(t *testing.T) {
-	housing := r.Clients[demo.Zhujian]
+	housing := r.Clients[demodata.Zhujian]
 	var addressed, withheld []exchange.OwedNotice
 	for page := (exchange.Page{Limit: 200}); ; {
 		list, next, err := housing.DueNotices(t.Context(), page)
@@ -397,7 +401,7 @@ func (r *representing) protectedWard(t *testing.T) {
 	consent, _ := got(demo.People())(t).HousingAbout(0, 701)
 	consent.Subject = demo.Child()
 	consent.NotAfter = r.Now().Add(time.Hour).Truncate(time.Second)
-	_, err = r.Clients[demo.Zhujian].RegisterDeceased(t.Context(), client.NewKey(), exchange.DeceasedForm{
+	_, err = r.Clients[demodata.Zhujian].RegisterDeceased(t.Context(), client.NewKey(), exchange.DeceasedForm{
 		Covered: consent.Covered, Kinship: "parent", Interest: "inheritance", Evidence: []string{paper},
 		Officers: consent.Officers,
 		Relative: exchange.Deputy{Subject: passport("TEST12AB34"), Evidence: []string{paper}}})

@@ -19,9 +19,12 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/oversight/review"
 	"xinqiao/exchange/internal/oversight/review/emergency"
 	"xinqiao/exchange/internal/oversight/signing"
@@ -49,7 +52,7 @@ func (w casework) check(err error) {
 
 func newCasework(t *testing.T) casework {
 	w := casework{found(t), t, map[string]*keyring.Keyring{}}
-	housing := w.NodeDir(demo.Zhujian)
+	housing := w.NodeDir(demodata.Zhujian)
 	for _, dir := range []string{"audit", "security", "owner", "../authority"} {
 		passphrase, err := os.ReadFile(filepath.Join(housing, dir, "passphrase"))
 		w.check(err)
@@ -64,7 +67,7 @@ func newCasework(t *testing.T) casework {
 	return w
 }
 
-func (w casework) cases() *review.Cases { return node.ReviewCases(w.Nodes[demo.Zhujian]) }
+func (w casework) cases() *review.Cases { return node.ReviewCases(w.Nodes[demodata.Zhujian]) }
 
 func officer(id string) review.Officer { return review.Officer{ID: id, Role: exchange.AdminRole(id)} }
 
@@ -99,7 +102,7 @@ func (w casework) refused(what string, got error, want review.Refusal) {
 
 func (w casework) get(id string) exchange.Review {
 	w.t.Helper()
-	r, err := w.Clients[demo.Zhujian].Review(soon(w.t), id)
+	r, err := w.Clients[demodata.Zhujian].Review(soon(w.t), id)
 	w.check(err)
 	return r
 }
@@ -108,7 +111,7 @@ func (w casework) get(id string) exchange.Review {
 func (w casework) open(number exchange.Case) (id string, index uint64) {
 	w.t.Helper()
 	consent := w.consent(w.t, form(demo.Wife(), number, 1))
-	index = w.ask(w.t, demo.Zhujian, question(demo.Wife(), number, consent.ID)).Receipt.Index
+	index = w.ask(w.t, demodata.Zhujian, question(demo.Wife(), number, consent.ID)).Receipt.Index
 	wait.For(w.t, "the requester has the detail", func() (err error) {
 		id, err = w.cases().OpenEntry(w.t.Context(), officer("audit"), index)
 		return err
@@ -136,7 +139,7 @@ func TestReviewCases(t *testing.T) {
 	onRecord := w.runsCommands()
 	w.restoresAndErases(first, second, secondAccess)
 	onRecord()
-	w.awaitOutcome(demo.Minzheng, secondAccess, review.Outcome{})
+	w.awaitOutcome(demodata.Minzheng, secondAccess, review.Outcome{})
 	w.detectsChangedVerdict(first)
 	w.expires(first)
 	w.findsEmergencyJustified()
@@ -195,7 +198,7 @@ func (w casework) suspendsAndLifts(id string) {
 	outcome := func(number exchange.Case) exchange.Outcome {
 		f := form(demo.Wife(), number, 1)
 		f.Officers = []exchange.Operator{reviewer, "op-0601"}
-		return w.ask(w.t, demo.Zhujian, question(demo.Wife(), number, w.consent(w.t, f).ID)).Outcome
+		return w.ask(w.t, demodata.Zhujian, question(demo.Wife(), number, w.consent(w.t, f).ID)).Outcome
 	}
 	suspend := review.Act{Case: id, Action: exchange.StepSuspended, Operator: reviewer, Text: "违规"}
 	_, err := w.cases().Statement(w.t.Context(), officer("security"), suspend)
@@ -220,8 +223,8 @@ func (w casework) commitsVerdicts(ids ...string) {
 		})
 		// An outsider repeats the check with another department's copy of the entry.
 		c := w.get(id).Commitment
-		w.reaches(w.t, demo.Gongan, c.Entry)
-		proof, err := w.Clients[demo.Gongan].Proof(soon(w.t), c.Entry)
+		w.reaches(w.t, demodata.Gongan, c.Entry)
+		proof, err := w.Clients[demodata.Gongan].Proof(soon(w.t), c.Entry)
 		w.check(err)
 		_, entry, err := ledger.DecodeLeaf(proof.Leaf)
 		w.check(err)
@@ -230,19 +233,19 @@ func (w casework) commitsVerdicts(ids ...string) {
 			w.t.Errorf("entry %d is %+v, want only the commitment %x", c.Entry, entry.Fact, digest)
 		}
 	}
-	if rows := w.rows(w.t, demo.Gongan,
+	if rows := w.rows(w.t, demodata.Gongan,
 		func(r exchange.LedgerRow) bool { return r.Kind == "verdict" }); len(rows) != 2 {
 		w.t.Errorf("%d verdict entries, want 2", len(rows))
 	}
 }
 
 func (w casework) provesInPython(t *testing.T, entry uint64) {
-	_, evidence := w.Call(t, demo.Gongan, "GET", fmt.Sprint("/api/v1/ledger/evidence?entry=", entry), "", nil)
+	_, evidence := w.Call(t, demodata.Gongan, "GET", fmt.Sprint("/api/v1/ledger/evidence?entry=", entry), "", nil)
 	e2etest.VerifyInPython(t, evidence, filepath.Join(w.Dir, "trust.json"))
 }
 
 func (w casework) servesLogPlatform(older, newer string) {
-	platform := w.Clients[demo.Zhujian]
+	platform := w.Clients[demodata.Zhujian]
 	q := exchange.ReviewQuery{State: exchange.ReviewClosed, Page: exchange.Page{Limit: 1}}
 	for _, want := range []string{newer, older} {
 		page, err := platform.Reviews(soon(w.t), q)
@@ -265,7 +268,7 @@ func (w casework) servesLogPlatform(older, newer string) {
 		w.t.Errorf("a unit's system reads a case: %v", err)
 	}
 	for _, read := range []string{older, "*"} {
-		if len(w.rows(w.t, demo.Zhujian, func(r exchange.LedgerRow) bool {
+		if len(w.rows(w.t, demodata.Zhujian, func(r exchange.LedgerRow) bool {
 			return r.Viewing != nil && r.Viewing.Sight == exchange.BySystem && r.Viewing.For["review"] == read
 		})) != 1 {
 			w.t.Errorf("the reads of %s were not audited once", read)
@@ -277,18 +280,18 @@ func (w casework) servesLogPlatform(older, newer string) {
 func (w casework) restoresAndErases(kept, erased string, access uint64) {
 	before := w.get(kept)
 	var file bytes.Buffer
-	_, err := w.Nodes[demo.Zhujian].Backup(w.t.Context(), node.BackupRequest{}, &file)
+	_, err := w.Nodes[demodata.Zhujian].Backup(w.t.Context(), admin.BackupRequest{}, &file)
 	w.check(err)
-	w.Stop(w.t, demo.Zhujian)
+	w.Stop(w.t, demodata.Zhujian)
 	wait.For(w.t, "the holder erases the access", func() error {
-		_, err := w.Erase(w.t, demo.Minzheng, access, ledger.EraseRequest)
+		_, err := w.Erase(w.t, demodata.Minzheng, access, ledger.EraseRequest)
 		return err
 	})
-	w.check(os.RemoveAll(w.Config(w.t, demo.Zhujian).Data))
-	_, err = node.Restore(w.t.Context(), node.RestoreRequest{Config: w.Site(demo.Zhujian).Config,
-		From: bytes.NewReader(file.Bytes())}, w.Options(demo.Zhujian))
+	w.check(os.RemoveAll(w.Config(w.t, demodata.Zhujian).Data))
+	_, err = maintain.Restore(w.t.Context(), maintain.RestoreRequest{Config: w.Site(demodata.Zhujian).Config,
+		From: bytes.NewReader(file.Bytes())}, w.Options(demodata.Zhujian))
 	w.check(err)
-	w.Start(w.t, demo.Zhujian)
+	w.Start(w.t, demodata.Zhujian)
 	w.readyFromBehind(w.t)
 	if diff := cmp.Diff(before, w.get(kept)); diff != "" {
 		w.t.Errorf("the restored case differs:\n%s", diff)
@@ -302,7 +305,7 @@ func (w casework) restoresAndErases(kept, erased string, access uint64) {
 
 // detectsChangedVerdict edits the stored case as the node's operator could.
 func (w casework) detectsChangedVerdict(id string) {
-	cfg, _ := node.ReviewConfigs(w.Nodes[demo.Zhujian])
+	cfg, _ := node.ReviewConfigs(w.Nodes[demodata.Zhujian])
 	table := records.NewTable[map[int]any](cfg.DB, "review", records.UntilExpired, records.Emptied)
 	stored, _, err := table.Get([]byte(id))
 	w.check(err)
@@ -316,7 +319,7 @@ func (w casework) detectsChangedVerdict(id string) {
 }
 
 func (w casework) expires(id string) {
-	cfg, _ := node.ReviewConfigs(w.Nodes[demo.Zhujian])
+	cfg, _ := node.ReviewConfigs(w.Nodes[demodata.Zhujian])
 	cfg.KeptUntil = func(_ profile.Profile, changed time.Time) time.Time { return changed }
 	w.check(review.New(cfg).Owner().Expire(w.t.Context()))
 	if _, err := review.New(cfg).Get(w.t.Context(), id); !exchange.Is(err, exchange.NotFound) {
@@ -327,24 +330,26 @@ func (w casework) expires(id string) {
 // findsEmergencyJustified reviews an emergency without reads, of which only the requester knows the reason.
 func (w casework) findsEmergencyJustified() {
 	ctx := soon(w.t)
-	info, err := w.Clients[demo.Weijian].Declare(ctx, "urgent-0001", exchange.EmergencyForm{
-		Covered: exchange.Covered{Provider: demo.Gongan, Subject: demo.Husband(), Matter: "000723009000", Case: "JJ-1",
+	info, err := w.Clients[demodata.Weijian].Declare(ctx, "urgent-0001", exchange.EmergencyForm{
+		Covered: exchange.Covered{Provider: demodata.Gongan, Subject: demo.Husband(), Matter: "000723009000",
+			Case:     "JJ-1",
 			Purposes: []exchange.Purpose{"emergency-care"}, NotAfter: nodetest.Now().Add(10 * time.Minute), MaxReads: 1,
-			Views: []exchange.ItemView{{Item: demo.HouseholdRecord, View: value("name")}}},
+			Views: []exchange.ItemView{{Item: demodata.HouseholdRecord, View: value("name")}}},
 		Incident: "120-1", Reason: "unconscious", Officer: handler, Second: "op-0601"})
 	w.check(err)
-	w.Sync(w.t, demo.Zhujian, demo.Gongan)
-	_, cfg := node.ReviewConfigs(w.Nodes[demo.Zhujian])
+	w.Sync(w.t, demodata.Zhujian, demodata.Gongan)
+	_, cfg := node.ReviewConfigs(w.Nodes[demodata.Zhujian])
 	desk := emergency.New(cfg)
 	v, err := desk.View(ctx, "audit", info.ID)
-	if err != nil || v.Source != demo.Weijian || v.Declared.Reason != "unconscious" || len(v.Gaps) > 0 {
+	if err != nil || v.Source != demodata.Weijian || v.Declared.Reason != "unconscious" || len(v.Gaps) > 0 {
 		w.t.Fatalf("got %+v, %v", v, err)
 	}
 	request := canon.MustMarshal(map[int]string{1: info.ID})
-	if raw, err := cfg.Ask(ctx, demo.Weijian, request); err != nil || bytes.Contains(raw, []byte(demo.Husband().ID)) {
+	if raw, err := cfg.Ask(ctx, demodata.Weijian, request); err != nil ||
+		bytes.Contains(raw, []byte(demo.Husband().ID)) {
 		w.t.Errorf("the summary names the subject: %v", err)
 	}
-	if _, err := cfg.Ask(ctx, demo.Renshe, request); !exchange.Is(err, exchange.Invalid) {
+	if _, err := cfg.Ask(ctx, demodata.Renshe, request); !exchange.Is(err, exchange.Invalid) {
 		w.t.Errorf("asking a department that is no party: %v", err)
 	}
 	cfg.Ask = func(context.Context, exchange.Dept, []byte) ([]byte, error) {

@@ -16,8 +16,11 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/editing/publish"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -25,29 +28,29 @@ import (
 // taken out or suspended is denied at once, and nobody else notices.
 func rosters(t *testing.T, n *network) {
 	const gone, came, promoted exchange.Operator = "op-0900", "op-0901", "op-0902"
-	here := n.Nodes[demo.Zhujian]
-	was := n.Config(t, demo.Zhujian).Operators
-	sign := func(now []node.Operator, at time.Time) {
+	here := n.Nodes[demodata.Zhujian]
+	was := n.Config(t, demodata.Zhujian).Operators
+	sign := func(now []host.Operator, at time.Time) {
 		t.Helper()
-		s, err := here.RuleStanding(soon(t))
+		s, err := here.Publisher().RuleStanding(soon(t))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := n.Site(demo.Zhujian).SignRoster(now, s, at); err != nil {
+		if err := n.Site(demodata.Zhujian).SignRoster(now, s, at); err != nil {
 			t.Fatal(err)
 		}
 	}
-	publish := func(now []node.Operator) {
+	republish := func(now []host.Operator) {
 		t.Helper()
 		sign(now, nodetest.Now())
-		if list, err := here.PublishRoster(soon(t)); err != nil || len(list) != 1 || !list[0].Changed {
+		if list, err := here.Publisher().PublishRoster(soon(t)); err != nil || len(list) != 1 || !list[0].Changed {
 			t.Errorf("%+v, %v", list, err)
 		}
 	}
 	asks := func(o exchange.Operator, number exchange.Case) exchange.Answer {
 		q := question(demo.Wife(), number, n.consent(t, form(demo.Wife(), number, 3)).ID)
 		q.Operator = o
-		return n.ask(t, demo.Zhujian, q)
+		return n.ask(t, demodata.Zhujian, q)
 	}
 	allowed := func(o exchange.Operator, number exchange.Case, want bool) {
 		t.Helper()
@@ -56,47 +59,47 @@ func rosters(t *testing.T, n *network) {
 			t.Errorf("%s: %s for %v", o, a.Outcome, a.Reasons)
 		}
 	}
-	publish(append(slices.Clone(was), node.Operator{ID: gone, Role: "case_handler"}))
+	republish(append(slices.Clone(was), host.Operator{ID: gone, Role: "case_handler"}))
 	allowed(gone, "ZJ-ROSTER-1", true)
 	allowed(came, "ZJ-ROSTER-2", false)
 
 	var stop atomic.Bool
 	wait := n.load(t, &stop)
-	publish(append(slices.Clone(was), node.Operator{ID: came, Role: "case_handler"}))
+	republish(append(slices.Clone(was), host.Operator{ID: came, Role: "case_handler"}))
 	allowed(gone, "ZJ-ROSTER-3", false)
 	allowed(came, "ZJ-ROSTER-4", true)
 	for _, role := range []exchange.Role{"reviewer", "supervisor"} { // neither is published
-		sign(append(slices.Clone(was), node.Operator{ID: came, Role: role}), nodetest.Now())
+		sign(append(slices.Clone(was), host.Operator{ID: came, Role: role}), nodetest.Now())
 	}
-	suspendedFromAfar(t, n, node.Suspension{Operators: []exchange.Operator{came, "op-9999"}}, came)
+	suspendedFromAfar(t, n, admin.Suspension{Operators: []exchange.Operator{came, "op-9999"}}, came)
 	allowed(came, "ZJ-ROSTER-5", false)
-	if _, err := here.Suspend(soon(t), node.Suspension{Operators: []exchange.Operator{came}}); !errors.Is(err, node.ErrNobody) {
+	if _, err := here.Publisher().Suspend(soon(t), admin.Suspension{Operators: []exchange.Operator{came}}); !errors.Is(err, publish.ErrNobody) {
 		t.Errorf("suspended again: %v", err)
 	}
-	publish(append(slices.Clone(was), node.Operator{ID: came, Role: "case_handler"}))
+	republish(append(slices.Clone(was), host.Operator{ID: came, Role: "case_handler"}))
 	allowed(came, "ZJ-ROSTER-8", false)
-	publish(was)
-	publish(append(slices.Clone(was), node.Operator{ID: came, Role: "case_handler"},
-		node.Operator{ID: gone, Role: "reviewer"}))
+	republish(was)
+	republish(append(slices.Clone(was), host.Operator{ID: came, Role: "case_handler"},
+		host.Operator{ID: gone, Role: "reviewer"}))
 	allowed(came, "ZJ-ROSTER-9", false)
-	n.reinstate(t, came, node.Operator{ID: came, Role: "case_handler"})
+	n.reinstate(t, came, host.Operator{ID: came, Role: "case_handler"})
 	allowed(came, "ZJ-ROSTER-6", true)
 	// Signed elsewhere before a suspension, in another role, and published after it.
-	publish(append(slices.Clone(was), node.Operator{ID: promoted, Role: "reviewer"}))
+	republish(append(slices.Clone(was), host.Operator{ID: promoted, Role: "reviewer"}))
 	held := n.rosterFiles(t)
-	sign(append(slices.Clone(was), node.Operator{ID: promoted, Role: "case_handler"}), nodetest.Now())
+	sign(append(slices.Clone(was), host.Operator{ID: promoted, Role: "case_handler"}), nodetest.Now())
 	waits := n.rosterFiles(t)
 	held.write(t)
-	if _, err := here.Suspend(soon(t), node.Suspension{Operators: []exchange.Operator{promoted}}); err != nil {
+	if _, err := here.Publisher().Suspend(soon(t), admin.Suspension{Operators: []exchange.Operator{promoted}}); err != nil {
 		t.Error(err)
 	}
 	waits.write(t)
-	if list, err := here.PublishRoster(soon(t)); err != nil || len(list) != 1 || !list[0].Changed {
+	if list, err := here.Publisher().PublishRoster(soon(t)); err != nil || len(list) != 1 || !list[0].Changed {
 		t.Errorf("%+v, %v", list, err)
 	}
 	allowed(promoted, "ZJ-ROSTER-7", false)
-	n.reinstate(t, promoted, node.Operator{ID: promoted, Role: "case_handler"}) // the scenario runs twice
-	publish(was)
+	n.reinstate(t, promoted, host.Operator{ID: promoted, Role: "case_handler"}) // the scenario runs twice
+	republish(was)
 	stop.Store(true)
 	if answers := wait(); len(answers) == 0 {
 		t.Error("nobody asked meanwhile")
@@ -104,7 +107,7 @@ func rosters(t *testing.T, n *network) {
 }
 
 // reinstate publishes a roster of housing's operators and more, which lifts a suspension.
-func (n *network) reinstate(t *testing.T, id exchange.Operator, more ...node.Operator) {
+func (n *network) reinstate(t *testing.T, id exchange.Operator, more ...host.Operator) {
 	t.Helper()
 	check := func(err error) {
 		t.Helper()
@@ -112,23 +115,23 @@ func (n *network) reinstate(t *testing.T, id exchange.Operator, more ...node.Ope
 			t.Fatal(err)
 		}
 	}
-	cfg := n.Config(t, demo.Zhujian)
+	cfg := n.Config(t, demodata.Zhujian)
 	cfg.Operators = append(cfg.Operators, more...)
-	s, err := n.Nodes[demo.Zhujian].RuleStanding(soon(t))
+	s, err := n.Nodes[demodata.Zhujian].Publisher().RuleStanding(soon(t))
 	check(err)
 	for _, role := range []string{"owner", "security"} {
-		dir := filepath.Join(filepath.Dir(n.Site(demo.Zhujian).Config), role)
+		dir := filepath.Join(filepath.Dir(n.Site(demodata.Zhujian).Config), role)
 		passphrase, err := os.ReadFile(filepath.Join(dir, "passphrase"))
 		check(err)
 		keys, err := keyring.Open(filepath.Join(dir, "keys.xq"), passphrase, gm.Emmansun())
 		check(err)
-		next, err := node.NextRosterReinstating(gm.Emmansun(), cfg, s, nodetest.Now(), nodetest.Now().AddDate(1, 0, 0),
+		next, err := host.NextRoster(gm.Emmansun(), cfg, s, nodetest.Now(), nodetest.Now().AddDate(1, 0, 0),
 			id)
 		check(err)
 		next.ConfirmRevived() // one of more may have been removed by another scenario
 		check(errors.Join(next.Sign(keys), keys.Close()))
 	}
-	_, err = n.Nodes[demo.Zhujian].PublishRoster(soon(t))
+	_, err = n.Nodes[demodata.Zhujian].Publisher().PublishRoster(soon(t))
 	check(err)
 }
 
@@ -139,7 +142,7 @@ func (n *network) rosterFiles(t *testing.T) signedFiles {
 	t.Helper()
 	files := signedFiles{}
 	for _, name := range []string{"roster.signed", "roster.tickets"} {
-		path := filepath.Join(filepath.Dir(n.Site(demo.Zhujian).Config), "rules", name)
+		path := filepath.Join(filepath.Dir(n.Site(demodata.Zhujian).Config), "rules", name)
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
@@ -183,9 +186,9 @@ func (o otherwise) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // suspendedFromAfar has an administrator suspend people who runs no node, after others have tried:
 // another department's, and somebody on the way who would have others suspended.
-func suspendedFromAfar(t *testing.T, n *network, who node.Suspension, want exchange.Operator) {
+func suspendedFromAfar(t *testing.T, n *network, who admin.Suspension, want exchange.Operator) {
 	t.Helper()
-	site, other := n.Site(demo.Zhujian), n.Site(demo.Minzheng)
+	site, other := n.Site(demodata.Zhujian), n.Site(demodata.Minzheng)
 	other.URL = site.URL
 	if gone, err := other.Suspend(soon(t), n.HTTP, exchange.SecurityAdmin, who); err == nil {
 		t.Errorf("another department's administrator suspends %v", gone)

@@ -11,6 +11,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // memberFiles writes the departments' signing certificates as the sharing authority hands them out.
@@ -38,10 +39,10 @@ func memberFiles(t *testing.T, n *network) (dir string, keys map[exchange.Dept]g
 // provenReceipts: what a node says about a receipt does not count, only what the departments have signed.
 func provenReceipts(t *testing.T, n *network) {
 	_, members := memberFiles(t, n)
-	sdk := n.Clients[demo.Zhujian]
+	sdk := n.Clients[demodata.Zhujian]
 	c := n.consent(t, form(demo.Wife(), "ZJ-PROVEN", 5))
-	first := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-PROVEN", c.ID)).Receipt
-	second := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-PROVEN", c.ID)).Receipt
+	first := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-PROVEN", c.ID)).Receipt
+	second := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-PROVEN", c.ID)).Receipt
 	if err := sdk.Verify(soon(t), first, members); err != nil {
 		t.Fatal(err)
 	}
@@ -49,7 +50,7 @@ func provenReceipts(t *testing.T, n *network) {
 		"another ledger": func(r *exchange.Receipt) { r.Origin = "other.example/ledger" },
 		"another place":  func(r *exchange.Receipt) { r.Index = second.Index },
 		"another entry":  func(r *exchange.Receipt) { r.Index, r.LeafHash = second.Index, second.LeafHash },
-		"another author": func(r *exchange.Receipt) { r.Author = demo.Gongan },
+		"another author": func(r *exchange.Receipt) { r.Author = demodata.Gongan },
 		"another time":   func(r *exchange.Receipt) { r.Time = r.Time.Add(time.Hour) },
 	} {
 		r := first

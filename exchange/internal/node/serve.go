@@ -8,7 +8,6 @@ import (
 
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange/internal/node/host"
-	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/node/standby"
 )
 
@@ -17,7 +16,8 @@ import (
 //
 // Each time the node has started, Serve calls started with the function that reloads it. It calls the result before the
 // node stops.
-func Serve(ctx context.Context, cfg Config, o Options, started func(reload func(context.Context)) (stop func())) error {
+func Serve(ctx context.Context, cfg host.Config, o host.Options,
+	started func(reload func(context.Context)) (stop func())) error {
 	waited := false
 	for role := (&standby.RoleChange{}); ; {
 		n, err := start(ctx, cfg, o, *role)
@@ -62,32 +62,4 @@ func (n *Node) stopWithin(limit time.Duration) error {
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
 	return n.Stop(ctx)
-}
-
-// CreateData creates the data directory of a new node, without which it does not start. It keeps an existing one, and
-// fails if the node has lost its own.
-func CreateData(ctx context.Context, c Config, o Options) error {
-	return maintain.CreateData(ctx, c, o)
-}
-
-// NeedsRepair reports whether an error of Serve comes from the node's stored data, so that another start would fail in
-// the same way.
-func NeedsRepair(err error) bool { return maintain.NeedsRepair(err) }
-
-// FreeSpace returns the bytes that are left where a node writes: on the fuller disk, if it uses two.
-func FreeSpace(c Config) (uint64, error) { return host.FreeSpace(c) }
-
-// KeysInForce returns the public keys, in hexadecimal, of the certificates that the ledger has for a running or stopped
-// node.
-func KeysInForce(ctx context.Context, c Config, o Options) ([]string, error) {
-	return maintain.KeysInForce(ctx, c, o)
-}
-
-// HostNumber returns which of its department's hosts a configuration is for.
-func HostNumber(c Config) int { return int(host.Number(c)) }
-
-// SeedStandby creates dir with the configuration for the other host of the department whose configuration is at path.
-// It returns the files that it left out because they are outside the configuration's directory.
-func SeedStandby(path, dir string, listen, advertise Listen) (outside []string, err error) {
-	return standby.Seed(path, dir, host.Local{Listen: listen, Advertise: advertise})
 }

@@ -7,7 +7,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/ledger"
@@ -20,7 +21,8 @@ func watchedShares(t *testing.T, n *network) {
 	now := nodetest.Now()
 	var changes []ledger.FactChange
 	for _, id := range []statutory.ID{{'r'}, {'u'}} {
-		g := statutory.Grant{Suite: gm.Suite, ID: id, Provider: demo.Minzheng, Requester: demo.Weijian, Class: "civil",
+		g := statutory.Grant{Suite: gm.Suite, ID: id, Provider: demodata.Minzheng, Requester: demodata.Weijian,
+			Class:    "civil",
 			Scenario: "s", Basis: "b", NotBefore: now.Unix(), NotAfter: now.AddDate(1, 0, 0).Unix(),
 			Items: []policy.GrantItem{{Item: "civil/marriage-record", Purposes: []exchange.Purpose{"own-record"},
 				Views: []exchange.View{{Field: "registry", Mode: exchange.Value}}}}}
@@ -29,17 +31,18 @@ func watchedShares(t *testing.T, n *network) {
 			NotAfter: g.NotAfter, Content: got(g.Encode())(t)})
 	}
 	resumed, untouched := changes[0].Key, changes[1].Key
-	provider := n.Nodes[demo.Minzheng]
+	provider := n.Nodes[demodata.Minzheng]
 	if err := node.AppendFacts(soon(t), provider, changes); err != nil {
 		t.Fatal(err)
 	}
-	got(provider.Share(soon(t), node.ShareAct{Kind: "suspend", Request: resumed, Text: "t", Article: "a"}))(t)
-	got(provider.Share(soon(t), node.ShareAct{Kind: "resume", Request: resumed, Text: "t"}))(t)
+	got(provider.Publisher().Share(soon(t), governance.ShareAct{Kind: "suspend", Request: resumed, Text: "t",
+		Article: "a"}))(t)
+	got(provider.Publisher().Share(soon(t), governance.ShareAct{Kind: "resume", Request: resumed, Text: "t"}))(t)
 	n.Sync(t, n.All()...)
 
 	for dept, want := range map[exchange.Dept]map[string]bool{
-		demo.Minzheng: {resumed: true, untouched: false},
-		demo.Gongan:   {resumed: true},
+		demodata.Minzheng: {resumed: true, untouched: false},
+		demodata.Gongan:   {resumed: true},
 	} {
 		standing := got(node.WatchedShares(soon(t), n.Nodes[dept]))(t)
 		late := map[string]bool{}

@@ -10,7 +10,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/ledger"
@@ -43,7 +43,8 @@ func endedRequests(t *testing.T, provider, requester exchange.Dept, n int) (chan
 // floodOfShareSteps: a flood ends at its author's daily quota, which is named, and displaces nobody else's requests.
 func floodOfShareSteps(t *testing.T, n *network) {
 	listed := func() (flood int, others []string) {
-		raw := got(admin.Standing().Call(t.Context(), n.Admin(t, demo.Gongan), admin.StandingQuery{Shares: true}))(t)
+		raw := got(admin.Standing().Call(t.Context(), n.Admin(t, demodata.Gongan),
+			admin.StandingQuery{Shares: true}))(t)
 		for _, share := range got(raw.Shares.Shares(n.Now()))(t) {
 			if share.Scenario == "flood" {
 				flood++
@@ -55,8 +56,8 @@ func floodOfShareSteps(t *testing.T, n *network) {
 	}
 	n.Sync(t)
 	_, before := listed()
-	for provider, requester := range map[exchange.Dept]exchange.Dept{demo.Weijian: demo.Shuiwu,
-		demo.Shuiwu: demo.Weijian} {
+	for provider, requester := range map[exchange.Dept]exchange.Dept{demodata.Weijian: demodata.Shuiwu,
+		demodata.Shuiwu: demodata.Weijian} {
 		var appending sync.WaitGroup
 		for together := range slices.Chunk(endedRequests(t, provider, requester, 1024), 4) {
 			appending.Go(func() {
@@ -69,12 +70,13 @@ func floodOfShareSteps(t *testing.T, n *network) {
 	}
 	var err error
 	for range 8 { // the first steps of a pair that has a grant count as answers
-		err = node.AppendFacts(t.Context(), n.Nodes[demo.Shuiwu], endedRequests(t, demo.Weijian, demo.Shuiwu, 1))
+		err = node.AppendFacts(t.Context(), n.Nodes[demodata.Shuiwu], endedRequests(t, demodata.Weijian,
+			demodata.Shuiwu, 1))
 	}
 	if err == nil || !strings.Contains(err.Error(), "quota daily-share-step: 2048 of 2048") {
 		t.Errorf("too many steps: %v", err)
 	}
-	status := got(admin.Status().Call(t.Context(), n.Admin(t, demo.Shuiwu), admin.None{}))(t)
+	status := got(admin.Status().Call(t.Context(), n.Admin(t, demodata.Shuiwu), admin.None{}))(t)
 	if !slices.Contains(status.Quotas, ledger.Quota{Name: "daily-share-step", Used: 2048, Limit: 2048}) {
 		t.Errorf("the status has the quotas %v", status.Quotas)
 	}

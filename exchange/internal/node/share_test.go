@@ -7,7 +7,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	statutory "xinqiao/policy/authority"
@@ -21,7 +21,7 @@ func TestOutlivingGrant(t *testing.T) {
 	wanted := statutory.Grant{Suite: gm.Suite, ID: statutory.ID{1}, Provider: "minzheng", Requester: "zhujian", Class: "civil", Scenario: "s", Basis: "b",
 		Items:     []policy.GrantItem{{Item: "civil/marriage-record", Views: []exchange.View{{Field: "registry", Mode: exchange.Value}}, Purposes: []exchange.Purpose{"housing-eligibility"}}},
 		NotBefore: when.Unix(), NotAfter: when.AddDate(1, 0, 0).Unix()}
-	var s node.ShareStanding
+	var s governance.ShareStanding
 	take := func(by exchange.Dept, step statutory.Step) {
 		t.Helper()
 		step.Suite, step.Request = gm.Suite, wanted.ID
@@ -29,7 +29,7 @@ func TestOutlivingGrant(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.Steps = append(s.Steps, node.StandingStep{Content: b, By: by, At: when})
+		s.Steps = append(s.Steps, governance.StandingStep{Content: b, By: by, At: when})
 	}
 	grant := func(g statutory.Grant) {
 		t.Helper()
@@ -37,7 +37,7 @@ func TestOutlivingGrant(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.Grants = append(s.Grants, node.StandingGrant{Content: b, By: g.Provider, Active: true})
+		s.Grants = append(s.Grants, governance.StandingGrant{Content: b, By: g.Provider, Active: true})
 	}
 	hash, err := wanted.Hash(gm.Emmansun())
 	if err != nil {
@@ -58,12 +58,12 @@ func TestOutlivingGrant(t *testing.T) {
 	if i := len(list) - 1; list[i].State != statutory.ShareEnded || !list[i].Outlived {
 		t.Errorf("it is told as %+v", list[i])
 	}
-	_, changes, err := s.Act(node.ShareAct{Kind: "end", Request: ledger.ID(wanted.ID).String(), Text: "t", Document: "4"}, exchange.Authority, when)
+	_, changes, err := s.Act(governance.ShareAct{Kind: "end", Request: ledger.ID(wanted.ID).String(), Text: "t", Document: "4"}, exchange.Authority, when)
 	if err != nil || len(changes) != 1 || changes[0].Action != ledger.Withdraw || changes[0].Key != (ledger.ID{2}).String() {
 		t.Errorf("%+v, %v", changes, err)
 	}
 	s.Grants = nil
-	if _, _, err := s.Act(node.ShareAct{Kind: "end", Request: ledger.ID(wanted.ID).String(), Text: "t", Document: "4"}, exchange.Authority, when); !errors.Is(err, statutory.ErrStep) {
+	if _, _, err := s.Act(governance.ShareAct{Kind: "end", Request: ledger.ID(wanted.ID).String(), Text: "t", Document: "4"}, exchange.Authority, when); !errors.Is(err, statutory.ErrStep) {
 		t.Errorf("ended twice: %v", err)
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -16,11 +16,11 @@ func (c *centre) sharedEntry(t *testing.T) {
 	if list := got(c.accesses.List(t.Context(), c.logIn(t, person)))(t); len(list.Inquiries) != 1 || !list.Complete() {
 		t.Fatalf("%+v", list)
 	}
-	c.Stop(t, demo.Weijian)
-	if err := os.RemoveAll(host.IndexDir(c.Config(t, demo.Weijian))); err != nil {
+	c.Stop(t, demodata.Weijian)
+	if err := os.RemoveAll(host.IndexDir(c.Config(t, demodata.Weijian))); err != nil {
 		t.Fatal(err)
 	}
-	c.Start(t, demo.Weijian)
+	c.Start(t, demodata.Weijian)
 	c.Ready(t)
 	var entries []uint64
 	for _, dept := range c.All() {
@@ -30,7 +30,7 @@ func (c *centre) sharedEntry(t *testing.T) {
 				exchange.LedgerQuery{Subject: person.ID, Kind: "view"})
 			return err
 		})
-		if len(rows) != 1 || rows[0].Author != demo.Renshe || rows[0].Viewing.By != "portal:renshe" {
+		if len(rows) != 1 || rows[0].Author != demodata.Renshe || rows[0].Viewing.By != "portal:renshe" {
 			t.Fatalf("%s finds %+v", dept, rows)
 		}
 		entries = append(entries, rows[0].Index)

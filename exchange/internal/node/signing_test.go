@@ -11,9 +11,11 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/editing/publish"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/policy/rule"
@@ -24,9 +26,9 @@ import (
 // without a start, for new questions and for answers that were given before.
 func (n *network) newRules(t *testing.T, answer exchange.Answer) {
 	t.Helper()
-	n.Stop(t, demo.Minzheng)
-	n.free(t, demo.Minzheng)
-	path := filepath.Join(n.NodeDir(demo.Minzheng), "rules")
+	n.Stop(t, demodata.Minzheng)
+	n.free(t, demodata.Minzheng)
+	path := filepath.Join(n.NodeDir(demodata.Minzheng), "rules")
 	first, err := os.ReadFile(filepath.Join(path, "rules.signed"))
 	if err != nil {
 		t.Fatal(err)
@@ -54,21 +56,21 @@ func (n *network) newRules(t *testing.T, answer exchange.Answer) {
 	if changed != 1 {
 		t.Fatalf("%d rules changed: the demo's rule has another text", changed)
 	}
-	n.Start(t, demo.Minzheng)
+	n.Start(t, demodata.Minzheng)
 	n.Ready(t)
-	if list, err := n.Nodes[demo.Minzheng].Publish(soon(t)); err != nil || len(list) != 2 || list[0].Changed || list[1].Changed {
+	if list, err := n.Nodes[demodata.Minzheng].Publisher().Publish(soon(t)); err != nil || len(list) != 2 || list[0].Changed || list[1].Changed {
 		t.Errorf("what nobody has signed is published: %+v, %v", list, err)
 	}
 	c := n.consent(t, form(demo.Wife(), "ZJ-CANARY-5", 4))
-	if a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-CANARY-5", c.ID)); a.Outcome != exchange.Allowed {
+	if a := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-CANARY-5", c.ID)); a.Outcome != exchange.Allowed {
 		t.Errorf("after the text was changed: %s for %v", a.Outcome, a.Reasons)
 	}
-	n.signRules(t, demo.Minzheng, 2)
-	if a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-CANARY-5", c.ID)); a.Outcome != exchange.Refused || !has(a.Reasons, exchange.DenyField) {
+	n.signRules(t, demodata.Minzheng, 2)
+	if a := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-CANARY-5", c.ID)); a.Outcome != exchange.Refused || !has(a.Reasons, exchange.DenyField) {
 		t.Errorf("under the new rule: %s for %v", a.Outcome, a.Reasons)
 	}
 	wait.Until(t, "the requester's node has the new rules", func() bool {
-		a, err := n.Clients[demo.Zhujian].Answer(soon(t), answer.ID)
+		a, err := n.Clients[demodata.Zhujian].Answer(soon(t), answer.ID)
 		return exchange.Is(err, exchange.Denied) && len(a.Fields) == 0
 	})
 	n.oldRules(t, path, first)
@@ -78,15 +80,15 @@ func (n *network) newRules(t *testing.T, answer exchange.Answer) {
 // signRules has a department's two administrators sign its rules, and its node publish them.
 func (n *network) signRules(t *testing.T, dept exchange.Dept, version uint64) {
 	t.Helper()
-	standing, err := node.FoundingStanding(n.Config(t, dept).Genesis)
+	standing, err := governance.FoundingStanding(n.Config(t, dept).Genesis)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := n.Site(dept).SignRules(standing, nodetest.Now()); err != nil {
 		t.Fatal(err)
 	}
-	list, err := n.Nodes[dept].Publish(soon(t))
-	if err != nil || list[0] != (node.Published{Kind: rule.KindRules, Version: version, Changed: true}) || list[1].Changed {
+	list, err := n.Nodes[dept].Publisher().Publish(soon(t))
+	if err != nil || list[0] != (admin.Published{Kind: rule.KindRules, Version: version, Changed: true}) || list[1].Changed {
 		t.Fatalf("%+v, %v", list, err)
 	}
 }
@@ -102,7 +104,7 @@ func (n *network) oldRules(t *testing.T, dir string, first []byte) {
 	if err := os.WriteFile(now, first, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.Nodes[demo.Minzheng].Publish(soon(t)); !errors.Is(err, node.ErrOlder) {
+	if _, err := n.Nodes[demodata.Minzheng].Publisher().Publish(soon(t)); !errors.Is(err, publish.ErrOlder) {
 		t.Errorf("the first version again: %v", err)
 	}
 	if err := os.WriteFile(now, newest, 0o644); err != nil {
@@ -121,9 +123,9 @@ func (n *network) noRules(t *testing.T, names []string) {
 			t.Fatal(err)
 		}
 	}
-	n.signRules(t, demo.Minzheng, 3)
+	n.signRules(t, demodata.Minzheng, 3)
 	c := n.consent(t, form(demo.Wife(), "ZJ-CANARY-6", 2))
-	if a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-CANARY-6", c.ID)); a.Outcome != exchange.Refused || !has(a.Reasons, exchange.DenyNoRule) {
+	if a := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-CANARY-6", c.ID)); a.Outcome != exchange.Refused || !has(a.Reasons, exchange.DenyNoRule) {
 		t.Errorf("without a rule: %s for %v", a.Outcome, a.Reasons)
 	}
 }
@@ -140,7 +142,7 @@ func TestSecondSigner(t *testing.T) {
 		}
 	}
 	keys := map[exchange.AdminRole]*keyring.Keyring{}
-	s := node.Standing{Origin: "test", Rules: &node.RuleStanding{}, Members: []node.StandingMember{{Department: demo.Minzheng, Active: true}}}
+	s := governance.Standing{Origin: "test", Rules: &governance.RuleStanding{}, Members: []governance.StandingMember{{Department: demodata.Minzheng, Active: true}}}
 	for _, role := range []exchange.AdminRole{exchange.OwnerAdmin, exchange.SecurityAdmin, exchange.SystemAdmin} {
 		k, err := keyring.Generate(e)
 		must(err)
@@ -149,9 +151,9 @@ func TestSecondSigner(t *testing.T) {
 	}
 	dir := t.TempDir()
 	write := func(name, text string) { must(os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600)) }
-	waiting := func() node.Signing {
+	waiting := func() governance.Signing {
 		t.Helper()
-		list, err := node.Signings(e, demo.Minzheng, dir, s, now, now.Add(365*24*time.Hour))
+		list, err := governance.Signings(e, demodata.Minzheng, dir, s, now, now.Add(365*24*time.Hour))
 		if err != nil || len(list) != 2 || list[0].Kind != rule.KindRules {
 			t.Fatalf("%+v, %v", list, err)
 		}
@@ -172,23 +174,23 @@ func TestSecondSigner(t *testing.T) {
 	if next = waiting(); next.Second {
 		t.Fatal("a manifest of other texts is signed as the second")
 	}
-	if err := next.Sign(keys[exchange.SystemAdmin]); !errors.Is(err, node.ErrNotSigner) {
+	if err := next.Sign(keys[exchange.SystemAdmin]); !errors.Is(err, governance.ErrNotSigner) {
 		t.Errorf("who runs the node signs: %v", err)
 	}
 	must(next.Sign(keys[exchange.OwnerAdmin]))
 	if next = waiting(); !next.Second || next.Manifest.NotAfter != now.Add(365*24*time.Hour).Unix() {
 		t.Fatalf("the first signature is not found, or what was there before has its say: %+v", next.Manifest)
 	}
-	if err := next.Sign(keys[exchange.OwnerAdmin]); !errors.Is(err, node.ErrSignedAlready) {
+	if err := next.Sign(keys[exchange.OwnerAdmin]); !errors.Is(err, governance.ErrSignedAlready) {
 		t.Errorf("one signs for both: %v", err)
 	}
 	must(next.Sign(keys[exchange.SecurityAdmin]))
-	list, err := node.Signings(e, demo.Minzheng, dir, s, now, now.Add(time.Hour))
+	list, err := governance.Signings(e, demodata.Minzheng, dir, s, now, now.Add(time.Hour))
 	if err != nil || len(list) != 1 || list[0].Kind != rule.KindRestrictions {
 		t.Errorf("after both have signed the rules: %+v, %v", list, err)
 	}
 	// What the ledger has and nobody believes is signed anew, above its number.
-	s.Rules.Bundles = map[rule.Kind]node.HeldBundle{rule.KindRules: {Serial: 7}}
+	s.Rules.Bundles = map[rule.Kind]governance.HeldBundle{rule.KindRules: {Serial: 7}}
 	if next = waiting(); next.Manifest.Version != 8 || next.Before != 0 || next.Last != nil {
 		t.Errorf("version %d after 7, shown as after %d", next.Manifest.Version, next.Before)
 	}
@@ -198,7 +200,7 @@ func TestSecondSigner(t *testing.T) {
 	if next = waiting(); next.Manifest.Version != 2 || next.Before != 1 || string(next.Last["a.yaml"]) != "little" {
 		t.Errorf("version %d after %d, compared with %s", next.Manifest.Version, next.Before, next.Last)
 	}
-	lie, err = rule.NewSigned(e, rule.Manifest{Origin: "test", Publisher: demo.Minzheng, Kind: rule.KindRules, Version: 6, NotBefore: now.Unix(),
+	lie, err = rule.NewSigned(e, rule.Manifest{Origin: "test", Publisher: demodata.Minzheng, Kind: rule.KindRules, Version: 6, NotBefore: now.Unix(),
 		NotAfter: now.Add(time.Hour).Unix()}, map[string][]byte{"a.yaml": []byte("everything")})
 	must(err)
 	must(lie.Sign(keys[exchange.OwnerAdmin]))

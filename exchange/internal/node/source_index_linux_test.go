@@ -10,8 +10,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/internal/supply/source/department"
 	"xinqiao/exchange/internal/supply/source/export"
@@ -19,7 +19,7 @@ import (
 
 func TestSourceIndexLastsAsLongAsItsItem(t *testing.T) {
 	t.Parallel()
-	c, dir, item := nodetest.NewWorkday(t), t.TempDir(), demo.Catalogue(demo.Minzheng)[0]
+	c, dir, item := nodetest.NewWorkday(t), t.TempDir(), demodata.Catalogue(demodata.Minzheng)[0]
 	table := export.Table{About: exchange.Person, File: "r.csv", Subject: "id", Fields: map[exchange.Field]string{}}
 	for _, f := range item.Fields {
 		table.Fields[f.Name] = "v"
@@ -28,10 +28,10 @@ func TestSourceIndexLastsAsLongAsItsItem(t *testing.T) {
 	check(t, os.WriteFile(filepath.Join(dir, "r.csv"), content, 0o600))
 	check(t, os.WriteFile(filepath.Join(dir, "r.csv.sm3"), fmt.Appendf(nil, "%x", gm.Emmansun().Sum(content)), 0o600))
 	run := func(sources map[string]department.Config) (stored []byte) {
-		c.Configure = func(c *node.Config) { c.Sources = sources }
-		c.Start(t, demo.Minzheng)
-		c.Stop(t, demo.Minzheng)
-		for _, path := range got(filepath.Glob(filepath.Join(c.Config(t, demo.Minzheng).Data, "source-index", "*")))(t) {
+		c.Configure = func(c *host.Config) { c.Sources = sources }
+		c.Start(t, demodata.Minzheng)
+		c.Stop(t, demodata.Minzheng)
+		for _, path := range got(filepath.Glob(filepath.Join(c.Config(t, demodata.Minzheng).Data, "source-index", "*")))(t) {
 			stored = append(stored, mustRead(t, path)...)
 		}
 		return stored

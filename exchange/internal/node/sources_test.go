@@ -17,7 +17,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/supply/source"
 	"xinqiao/exchange/internal/supply/source/database"
 	"xinqiao/exchange/internal/supply/source/department"
@@ -33,7 +34,7 @@ func ownDatabase(url string, item exchange.Item) map[string]department.Config {
 
 // ownSystems has 公安 keep its household records in a database that nobody runs, and 税务
 // its income certificates behind an HTTPS service.
-func ownSystems(t *testing.T, log io.Writer) func(*node.Config) {
+func ownSystems(t *testing.T, log io.Writer) func(*host.Config) {
 	t.Helper()
 	url := filepath.Join(t.TempDir(), "url")
 	if err := os.WriteFile(url, []byte("postgres://exchange@127.0.0.1:1/tax?sslmode=disable\n"), 0o600); err != nil {
@@ -46,17 +47,17 @@ func ownSystems(t *testing.T, log io.Writer) func(*node.Config) {
 		t.Fatal(err)
 	}
 	fields := map[exchange.Field]string{}
-	for _, f := range demo.Catalogue(demo.Shuiwu)[0].Fields {
+	for _, f := range demodata.Catalogue(demodata.Shuiwu)[0].Fields {
 		fields[f.Name] = "/" + string(f.Name)
 	}
 	service := &service.Config{URL: srv.URL, CA: ca, None: map[string]string{"/code": "NO_RECORD"},
-		Items: map[exchange.Item]service.Item{demo.IncomeCertificate: {About: exchange.Person,
+		Items: map[exchange.Item]service.Item{demodata.IncomeCertificate: {About: exchange.Person,
 			Path: "/income?of={subject}", Subject: "/id_no", Fields: fields}}}
-	return func(c *node.Config) {
+	return func(c *host.Config) {
 		switch c.Department {
-		case demo.Gongan:
-			c.Sources = ownDatabase(url, demo.HouseholdRecord)
-		case demo.Shuiwu:
+		case demodata.Gongan:
+			c.Sources = ownDatabase(url, demodata.HouseholdRecord)
+		case demodata.Shuiwu:
 			c.Sources = map[string]department.Config{"income": {Service: service}}
 		}
 	}
@@ -77,7 +78,7 @@ func certificates(t *testing.T) http.HandlerFunc {
 		t.Fatal(err)
 	}
 	answers := map[string][]byte{}
-	for _, r := range people.Records(demo.Shuiwu) {
+	for _, r := range people.Records(demodata.Shuiwu) {
 		fields := map[exchange.Field]string{}
 		for _, f := range r.Fields {
 			fields[f.Field] = f.Value
@@ -101,20 +102,20 @@ func certificates(t *testing.T) http.HandlerFunc {
 // neither "no record" nor an entry, a read less or a reason for the node not to run.
 func databaseOutOfReach(t *testing.T, n *network) {
 	f := form(demo.Wife(), "ZJ-DATABASE", 5)
-	f.Provider, f.Views = demo.Gongan, []exchange.ItemView{{Item: demo.HouseholdRecord, View: value("name")}}
+	f.Provider, f.Views = demodata.Gongan, []exchange.ItemView{{Item: demodata.HouseholdRecord, View: value("name")}}
 	c := n.consent(t, f)
 	q := question(demo.Wife(), "ZJ-DATABASE", c.ID)
-	q.Holder, q.Item, q.Views = demo.Gongan, demo.HouseholdRecord, []exchange.View{value("name")}
-	if status, body := n.Call(t, demo.Zhujian, "POST", "/api/v1/exchanges", client.NewKey(), inJSON(t, q)); status != 503 || !bytes.Contains(body, []byte(exchange.CodeSource)) {
+	q.Holder, q.Item, q.Views = demodata.Gongan, demodata.HouseholdRecord, []exchange.View{value("name")}
+	if status, body := n.Call(t, demodata.Zhujian, "POST", "/api/v1/exchanges", client.NewKey(), inJSON(t, q)); status != 503 || !bytes.Contains(body, []byte(exchange.CodeSource)) {
 		t.Errorf("status %d: %s", status, body)
 	}
-	for dept, want := range map[exchange.Dept]string{demo.Gongan: "\nxinqiao_source_silent 1\n", demo.Shuiwu: "\nxinqiao_source_silent 0\n"} {
+	for dept, want := range map[exchange.Dept]string{demodata.Gongan: "\nxinqiao_source_silent 1\n", demodata.Shuiwu: "\nxinqiao_source_silent 0\n"} {
 		wait.Until(t, "the metrics of "+string(dept)+" have"+want, func() bool { // on a busy machine one probe can come late, or fail
 			_, page := n.Call(t, dept, "GET", "/metrics", "", nil)
 			return strings.Contains(string(page), want)
 		})
 	}
-	asking := n.Clients[demo.Zhujian]
+	asking := n.Clients[demodata.Zhujian]
 	open, err := asking.Later().Ask(soon(t), client.NewKey(), q)
 	if err != nil || open.Outcome != exchange.Undecided {
 		t.Fatalf("left to the node: %+v, %v", open, err)
@@ -137,10 +138,10 @@ func databaseOutOfReach(t *testing.T, n *network) {
 	if _, err := asking.Later().Answer(soon(t), open.ID); !exchange.Is(err, exchange.NotFound) {
 		t.Errorf("taken back: %v", err)
 	}
-	if info, err := n.Clients[demo.Gongan].Authority(soon(t), c.ID); err != nil || info.Reads != 0 {
+	if info, err := n.Clients[demodata.Gongan].Authority(soon(t), c.ID); err != nil || info.Reads != 0 {
 		t.Errorf("%d reads, %v", info.Reads, err)
 	}
-	if rows := n.accesses(t, demo.Gongan, q.Case); len(rows) != 0 {
+	if rows := n.accesses(t, demodata.Gongan, q.Case); len(rows) != 0 {
 		t.Errorf("%d entries", len(rows))
 	}
 }
@@ -150,15 +151,15 @@ func databaseOutOfReach(t *testing.T, n *network) {
 func serviceOfTheDepartment(t *testing.T, n *network) {
 	f := form(demo.Wife(), "ZJ-SERVICE", 5)
 	views := []exchange.View{value("year"), {Field: "taxable_income", Mode: exchange.Predicate, Predicate: "taxable_income<=120000"}}
-	f.Provider, f.Views = demo.Shuiwu, []exchange.ItemView{{Item: demo.IncomeCertificate, View: views[0]}, {Item: demo.IncomeCertificate, View: views[1]}}
+	f.Provider, f.Views = demodata.Shuiwu, []exchange.ItemView{{Item: demodata.IncomeCertificate, View: views[0]}, {Item: demodata.IncomeCertificate, View: views[1]}}
 	c := n.consent(t, f)
 	q := question(demo.Wife(), "ZJ-SERVICE", c.ID)
-	q.Holder, q.Item, q.Views = demo.Shuiwu, demo.IncomeCertificate, views
-	status, body := n.Call(t, demo.Zhujian, "POST", "/api/v1/exchanges", client.NewKey(), inJSON(t, q))
+	q.Holder, q.Item, q.Views = demodata.Shuiwu, demodata.IncomeCertificate, views
+	status, body := n.Call(t, demodata.Zhujian, "POST", "/api/v1/exchanges", client.NewKey(), inJSON(t, q))
 	if status != 200 || !strings.Contains(string(body), `"`+serviceYear+`"`) {
 		t.Errorf("status %d: %s", status, body)
 	}
-	if rows := n.accesses(t, demo.Shuiwu, q.Case); len(rows) != 1 || rows[0].Outcome != exchange.Allowed {
+	if rows := n.accesses(t, demodata.Shuiwu, q.Case); len(rows) != 1 || rows[0].Outcome != exchange.Allowed {
 		t.Errorf("entries: %+v", rows)
 	}
 }
@@ -175,8 +176,8 @@ func TestShippedSources(t *testing.T) {
 		t.Fatal(err)
 	}
 	var items []exchange.CatalogueItem
-	for _, d := range demo.Departments() {
-		items = append(items, demo.Catalogue(d.Dept)...)
+	for _, d := range demodata.Departments() {
+		items = append(items, demodata.Catalogue(d.Dept)...)
 	}
 	srv := httptest.NewTLSServer(nil)
 	defer srv.Close()
@@ -192,7 +193,7 @@ func TestShippedSources(t *testing.T) {
 		if err := os.WriteFile(path, append(example, block...), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		cfg, err := node.Load(path)
+		cfg, err := host.Load(path)
 		if err != nil {
 			t.Fatal(err)
 		}

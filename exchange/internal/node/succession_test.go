@@ -21,7 +21,11 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/editing/inherit"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
@@ -37,20 +41,20 @@ type reorganisation struct {
 
 func (c *centre) keepKeyring(t *testing.T, successor, predecessor exchange.Dept) {
 	old := c.Config(t, predecessor)
-	c.Configure = func(cfg *node.Config) {
+	c.Configure = func(cfg *host.Config) {
 		if cfg.Department == successor {
-			cfg.Predecessors = map[exchange.Dept]node.Predecessor{
+			cfg.Predecessors = map[exchange.Dept]host.Predecessor{
 				predecessor: {Keyring: old.Keyring, PassphraseFile: old.PassphraseFile}}
 		}
 	}
 }
 
 func (r reorganisation) run(t *testing.T) {
-	r.Start(t, demo.Weijian)
+	r.Start(t, demodata.Weijian)
 	r.Ready(t)
-	r.PublishMatters(t, demo.Zhujian, demo.Weijian)
+	r.PublishMatters(t, demodata.Zhujian, demodata.Weijian)
 	t.Run("lost signers are replaced", r.lostSigners)
-	lead := r.Clients[demo.Zhujian]
+	lead := r.Clients[demodata.Zhujian]
 	plan := got(lead.PlanCase(t.Context(), demo.HousingPlan("ZJ-OPEN-1")))(t)
 	open := got(lead.SubmitCase(t.Context(), demo.SignOnPaper(plan)))(t)
 	t.Run("an item moves along a chain", r.itemMoves)
@@ -73,7 +77,7 @@ func (r reorganisation) order(t *testing.T, s governance.Standing, changes ...le
 		t.Fatal(err)
 	}
 	order := got(s.Order(gm.Emmansun(), r.authority, r.Now(), changes...))(t)
-	for _, entry := range got(r.Nodes[demo.Renshe].Submit(t.Context(), order))(t) {
+	for _, entry := range got(r.Nodes[demodata.Renshe].Cluster().Submit(t.Context(), order))(t) {
 		if entry.Result != ledger.Committed.String() {
 			t.Fatalf("%+v", entry)
 		}
@@ -84,7 +88,7 @@ func (r reorganisation) order(t *testing.T, s governance.Standing, changes ...le
 // move signs a succession. Without items and matters, it moves everything.
 func (r reorganisation) move(t *testing.T, m governance.Move) {
 	t.Helper()
-	s := r.standing(t, demo.Renshe, admin.StandingQuery{Estates: true})
+	s := r.standing(t, demodata.Renshe, admin.StandingQuery{Estates: true})
 	if m.Items == nil && m.Matters == nil {
 		m.Items, m.Matters = s.Movable(m.From)
 	}
@@ -92,8 +96,8 @@ func (r reorganisation) move(t *testing.T, m governance.Move) {
 	r.order(t, s, got(s.Succeed(m))(t)...)
 }
 
-func (r reorganisation) findings(t *testing.T, dept exchange.Dept, reason node.Reason) (found string) {
-	for _, f := range node.Doctor(t.Context(), r.Site(dept).Config, r.Options(dept)) {
+func (r reorganisation) findings(t *testing.T, dept exchange.Dept, reason maintain.Reason) (found string) {
+	for _, f := range maintain.Doctor(t.Context(), r.Site(dept).Config, r.Options(dept)) {
 		if f.Reason == reason {
 			found += f.Check + ": " + f.Value + "\n"
 		}
@@ -104,7 +108,7 @@ func (r reorganisation) findings(t *testing.T, dept exchange.Dept, reason node.R
 func (r reorganisation) draft(t *testing.T, dept exchange.Dept) (paths []string, s governance.Standing) {
 	t.Helper()
 	s = r.standing(t, dept, admin.StandingQuery{Estates: true})
-	return got(node.DraftInheritance(r.Config(t, dept), s, t.TempDir(), r.Now()))(t), s
+	return got(inherit.Draft(r.Config(t, dept), s, t.TempDir(), r.Now()))(t), s
 }
 
 func newAdministrator(t *testing.T, id string, role exchange.AdminRole) exchange.Administrator {
@@ -113,18 +117,19 @@ func newAdministrator(t *testing.T, id string, role exchange.AdminRole) exchange
 
 func (r reorganisation) lostSigners(t *testing.T) {
 	form, q := r.people.HousingAbout(10, 400)
-	earlier := r.ask(t, demo.Zhujian, &form, q)
-	operators := append(r.Config(t, demo.Zhujian).Operators, node.Operator{ID: "planted", Role: "case_handler"})
+	earlier := r.ask(t, demodata.Zhujian, &form, q)
+	operators := append(r.Config(t, demodata.Zhujian).Operators, host.Operator{ID: "planted", Role: "case_handler"})
 	withRules := admin.StandingQuery{Rules: true}
-	if err := r.Site(demo.Zhujian).SignRoster(operators, r.standing(t, demo.Zhujian, withRules), r.Now()); err != nil {
+	if err := r.Site(demodata.Zhujian).SignRoster(operators, r.standing(t, demodata.Zhujian, withRules),
+		r.Now()); err != nil {
 		t.Fatal(err)
 	}
 	r.Skew.Add(int64(2 * time.Second)) // an administrator's end counts in seconds
 
-	s := r.standing(t, demo.Gongan, admin.StandingQuery{})
-	m := s.Member(demo.Zhujian)
-	root := got(cert.DecodePEM([]byte(got(governance.ReadGenesis(r.Config(t, demo.Gongan).Genesis))(t).Root)))(t)
-	own := got(node.OpenDepartmentKeys(r.Config(t, demo.Zhujian), m.SignCert))(t)
+	s := r.standing(t, demodata.Gongan, admin.StandingQuery{})
+	m := s.Member(demodata.Zhujian)
+	root := got(cert.DecodePEM([]byte(got(governance.ReadGenesis(r.Config(t, demodata.Gongan).Genesis))(t).Root)))(t)
+	own := got(host.OpenCertified(r.Config(t, demodata.Zhujian), gm.Emmansun(), m.SignCert))(t)
 	defer own.Close()
 	signers := []exchange.Administrator{newAdministrator(t, "owner-9", exchange.OwnerAdmin),
 		newAdministrator(t, "security-9", exchange.SecurityAdmin)}
@@ -135,7 +140,7 @@ func (r reorganisation) lostSigners(t *testing.T) {
 		if err := a.Sign(by); err != nil {
 			t.Fatal(err)
 		}
-		return s.AppointLost(gm.Emmansun(), demo.Zhujian, root, got(a.Encode())(t), r.Now())
+		return s.AppointLost(gm.Emmansun(), demodata.Zhujian, root, got(a.Encode())(t), r.Now())
 	}
 	outdated := m
 	outdated.Version--
@@ -163,21 +168,21 @@ func (r reorganisation) lostSigners(t *testing.T) {
 	next.Administrators = got(appoint(own, s.Origin, m, all))(t)
 	r.order(t, s, m.Become(next))
 
-	cfg := r.Config(t, demo.Zhujian)
+	cfg := r.Config(t, demodata.Zhujian)
 	cfg.Operators = operators
-	review := got(node.NextRoster(gm.Emmansun(), cfg, r.standing(t, demo.Zhujian, withRules), r.Now(),
+	review := got(host.NextRoster(gm.Emmansun(), cfg, r.standing(t, demodata.Zhujian, withRules), r.Now(),
 		r.Now().AddDate(1, 0, 0)))(t)
 	if review == nil || !strings.Contains(fmt.Sprint(review.Change.Added), "planted") {
 		t.Errorf("the new signers are not shown what the lost keys have signed: %+v", review)
 	}
-	if found := r.findings(t, demo.Zhujian, node.ReasonOutdated); found != "restore: roster\n" {
+	if found := r.findings(t, demodata.Zhujian, maintain.ReasonOutdated); found != "restore: roster\n" {
 		t.Errorf("doctor on a roster that cannot be published: %q", found)
 	}
 
-	got(r.Clients[demo.Zhujian].Answer(t.Context(), earlier.ID))(t)
-	r.ask(t, demo.Zhujian, &form, q)
-	got(node.Matters(r.Nodes[demo.Gongan]).Definition(t.Context(), demo.StoryMatter))(t)
-	if found := r.findings(t, demo.Weijian, node.ReasonSignersReplaced); strings.Count(found, "\n") != 1 ||
+	got(r.Clients[demodata.Zhujian].Answer(t.Context(), earlier.ID))(t)
+	r.ask(t, demodata.Zhujian, &form, q)
+	got(node.Matters(r.Nodes[demodata.Gongan]).Definition(t.Context(), demo.StoryMatter))(t)
+	if found := r.findings(t, demodata.Weijian, maintain.ReasonSignersReplaced); strings.Count(found, "\n") != 1 ||
 		!strings.HasPrefix(found, "member zhujian") {
 		t.Errorf("a bystander's doctor: %s", found)
 	}
@@ -188,77 +193,80 @@ func (r reorganisation) lostSigners(t *testing.T) {
 
 func (r reorganisation) itemMoves(t *testing.T) {
 	form, q := r.people.HousingAbout(11, 401)
-	q.Authority = got(r.Clients[demo.Zhujian].Register(t.Context(), client.NewKey(), form))(t).ID
-	delivered := got(r.Clients[demo.Zhujian].Ask(t.Context(), client.NewKey(), q))(t)
-	items := []exchange.Item{demo.MarriageRecord}
-	r.move(t, governance.Move{From: demo.Minzheng, To: demo.Shuiwu, Items: items})
-	r.move(t, governance.Move{From: demo.Shuiwu, To: demo.Gongan, Items: items})
+	q.Authority = got(r.Clients[demodata.Zhujian].Register(t.Context(), client.NewKey(), form))(t).ID
+	delivered := got(r.Clients[demodata.Zhujian].Ask(t.Context(), client.NewKey(), q))(t)
+	items := []exchange.Item{demodata.MarriageRecord}
+	r.move(t, governance.Move{From: demodata.Minzheng, To: demodata.Shuiwu, Items: items})
+	r.move(t, governance.Move{From: demodata.Shuiwu, To: demodata.Gongan, Items: items})
 
-	_, err := r.Clients[demo.Zhujian].In("en").Ask(t.Context(), client.NewKey(), q)
+	_, err := r.Clients[demodata.Zhujian].In("en").Ask(t.Context(), client.NewKey(), q)
 	if !exchange.Is(err, exchange.NotFound) || !strings.Contains(err.Error(), "has moved to gongan") {
 		t.Errorf("a request to the old holder: %v", err)
 	}
-	_, err = r.Clients[demo.Zhujian].Register(t.Context(), client.NewKey(), form)
+	_, err = r.Clients[demodata.Zhujian].Register(t.Context(), client.NewKey(), form)
 	if !strings.Contains(fmt.Sprint(err), "has moved to gongan") {
 		t.Errorf("a consent for the old holder: %v", err)
 	}
-	if a := got(r.Clients[demo.Zhujian].Answer(t.Context(), delivered.ID))(t); len(a.Fields) == 0 {
+	if a := got(r.Clients[demodata.Zhujian].Answer(t.Context(), delivered.ID))(t); len(a.Fields) == 0 {
 		t.Errorf("a delivered response: %+v", a)
 	}
-	if found := r.findings(t, demo.Zhujian, node.ReasonBrokenUse); strings.Contains(strings.ToLower(found), "grant") {
+	if found := r.findings(t, demodata.Zhujian, maintain.ReasonBrokenUse); strings.Contains(strings.ToLower(found),
+		"grant") {
 		t.Errorf("doctor wants the old grant repaired: %s", found)
 	}
-	found := r.findings(t, demo.Weijian, node.ReasonMatterMoved)
+	found := r.findings(t, demodata.Weijian, maintain.ReasonMatterMoved)
 	if !strings.Contains(found, "minzheng, whose successor is gongan") {
 		t.Errorf("the lead's doctor: %s", found)
 	}
-	paths, s := r.draft(t, demo.Gongan)
-	book := got(node.ReadRuleBook(r.Config(t, demo.Gongan), "", s))(t)
-	_, drafts, err := governance.ReadCatalogue(r.Config(t, demo.Gongan).Catalogue, demo.Gongan)
-	if err != nil || len(drafts) != 1 || drafts[0].Source != demo.Gongan || drafts[0].Approval != "" ||
-		!strings.Contains(fmt.Sprint(book.Rules), string(demo.MarriageRecord)) {
+	paths, s := r.draft(t, demodata.Gongan)
+	book := got(host.ReadRuleBook(r.Config(t, demodata.Gongan), "", s))(t)
+	_, drafts, err := governance.ReadCatalogue(r.Config(t, demodata.Gongan).Catalogue, demodata.Gongan)
+	if err != nil || len(drafts) != 1 || drafts[0].Source != demodata.Gongan || drafts[0].Approval != "" ||
+		!strings.Contains(fmt.Sprint(book.Rules), string(demodata.MarriageRecord)) {
 		t.Errorf("%v: drafts %+v in %v", err, drafts, paths)
 	}
 	wanted := got(governance.ReadShareRequest(paths[len(paths)-1], ""))(t)
-	if wanted.Provider != demo.Gongan || wanted.Item != demo.MarriageRecord {
+	if wanted.Provider != demodata.Gongan || wanted.Item != demodata.MarriageRecord {
 		t.Errorf("share request: %+v", wanted)
 	}
 
 	// A later review keeps the item out of force, even if the snapshot omits that.
-	if _, err := s.ReviewCatalogue(demo.Minzheng, items); err == nil {
+	if _, err := s.ReviewCatalogue(demodata.Minzheng, items); err == nil {
 		t.Error("the objection to a moved item can be lifted")
 	}
-	r.order(t, s, got(s.ReviewCatalogue(demo.Minzheng, nil))(t))
-	s = r.standing(t, demo.Gongan, admin.StandingQuery{Catalogue: true})
-	if e := s.Catalogue.Entry(demo.Minzheng, demo.MarriageRecord); e.MovedTo != demo.Gongan {
+	r.order(t, s, got(s.ReviewCatalogue(demodata.Minzheng, nil))(t))
+	s = r.standing(t, demodata.Gongan, admin.StandingQuery{Catalogue: true})
+	if e := s.Catalogue.Entry(demodata.Minzheng, demodata.MarriageRecord); e.MovedTo != demodata.Gongan {
 		t.Errorf("after a review: %+v", e)
 	}
 	for i := range s.Catalogue.Reviews {
 		s.Catalogue.Reviews[i].Objections = nil
 	}
-	review := []ledger.FactChange{got(s.ReviewCatalogue(demo.Minzheng, nil))(t)}
+	review := []ledger.FactChange{got(s.ReviewCatalogue(demodata.Minzheng, nil))(t)}
 	if err := s.Proven(gm.Emmansun(), r.authority.SignKeys(), review); !errors.Is(err, governance.ErrUnproven) {
 		t.Errorf("a review without the succession: %v", err)
 	}
 
-	r.move(t, governance.Move{From: demo.Gongan, To: demo.Minzheng, Items: items})
-	if found := r.findings(t, demo.Minzheng, node.ReasonSuccession); !strings.Contains(found, "higher version") {
+	r.move(t, governance.Move{From: demodata.Gongan, To: demodata.Minzheng, Items: items})
+	if found := r.findings(t, demodata.Minzheng, maintain.ReasonSuccession); !strings.Contains(found,
+		"higher version") {
 		t.Errorf("an item that has moved back is in force in its old version: %s", found)
 	}
 
-	r.move(t, governance.Move{From: demo.Minzheng, To: demo.Renshe, Items: []exchange.Item{demo.MarriageHistory}})
-	plan := got(r.Clients[demo.Zhujian].PlanCase(t.Context(), demo.HousingPlan("ZJ-MOVED-0")))(t)
+	r.move(t, governance.Move{From: demodata.Minzheng, To: demodata.Renshe,
+		Items: []exchange.Item{demodata.MarriageHistory}})
+	plan := got(r.Clients[demodata.Zhujian].PlanCase(t.Context(), demo.HousingPlan("ZJ-MOVED-0")))(t)
 	if !slices.ContainsFunc(plan.Needs, func(n cases.Need) bool { return n.Cause == "no-longer-provided" }) {
 		t.Errorf("a plan that names the old holder: %+v", plan.Needs)
 	}
 }
 
 func (r reorganisation) matterMoves(t *testing.T) {
-	matters := node.Matters(r.Nodes[demo.Zhujian])
+	matters := node.Matters(r.Nodes[demodata.Zhujian])
 	was := got(matters.Definition(t.Context(), demo.StoryMatter))(t)
-	lead := r.Clients[demo.Zhujian]
+	lead := r.Clients[demodata.Zhujian]
 	planned := got(lead.PlanCase(t.Context(), demo.HousingPlan("ZJ-MOVED-1")))(t)
-	r.move(t, governance.Move{From: demo.Zhujian, To: demo.Gongan, Matters: []exchange.Matter{was.Matter}})
+	r.move(t, governance.Move{From: demodata.Zhujian, To: demodata.Gongan, Matters: []exchange.Matter{was.Matter}})
 	application := demo.SignOnPaper(planned)
 	if _, err := lead.SubmitCase(t.Context(), application); !strings.Contains(fmt.Sprint(err), "moved to gongan") {
 		t.Errorf("a plan from before the succession: %v", err)
@@ -272,15 +280,15 @@ func (r reorganisation) matterMoves(t *testing.T) {
 		t.Errorf("the old lead's definition: %v", err)
 	}
 	got(matters.DefinitionAt(t.Context(), was.Matter, was.Lead, was.Version))(t) // open cases need it
-	paths, _ := r.draft(t, demo.Gongan)
+	paths, _ := r.draft(t, demodata.Gongan)
 	if !slices.ContainsFunc(paths, func(path string) bool {
 		return strings.HasPrefix(filepath.Base(path), "gongan-")
 	}) {
 		t.Errorf("no share request for the matter's needs: %v", paths)
 	}
-	r.PublishMatters(t, demo.Gongan)
-	r.Sync(t, demo.Zhujian)
-	if d := got(matters.Definition(t.Context(), was.Matter))(t); d.Lead != demo.Gongan ||
+	r.PublishMatters(t, demodata.Gongan)
+	r.Sync(t, demodata.Zhujian)
+	if d := got(matters.Definition(t.Context(), was.Matter))(t); d.Lead != demodata.Gongan ||
 		len(d.Needs) != len(was.Needs) {
 		t.Errorf("the successor's definition: %+v", d)
 	}
@@ -288,50 +296,50 @@ func (r reorganisation) matterMoves(t *testing.T) {
 
 func (r reorganisation) listsSurvive(t *testing.T) {
 	_, q := r.people.HousingAbout(12, 402)
-	for _, pair := range [][2]exchange.Dept{{demo.Zhujian, demo.Weijian}, {demo.Weijian, demo.Shuiwu}} {
-		item := demo.Catalogue(pair[1])[0]
+	for _, pair := range [][2]exchange.Dept{{demodata.Zhujian, demodata.Weijian}, {demodata.Weijian, demodata.Shuiwu}} {
+		item := demodata.Catalogue(pair[1])[0]
 		q.Holder = item.Holder
 		q.Item = item.Item
 		q.Views = []exchange.View{{Field: item.Fields[0].Name, Mode: exchange.Value}}
 		r.ask(t, pair[0], nil, q)
 	}
-	for _, dept := range []exchange.Dept{demo.Shuiwu, demo.Weijian} {
-		r.move(t, governance.Move{From: dept, To: demo.Gongan})
+	for _, dept := range []exchange.Dept{demodata.Shuiwu, demodata.Weijian} {
+		r.move(t, governance.Move{From: dept, To: demodata.Gongan})
 		r.Stop(t, dept)
-		r.order(t, r.standing(t, demo.Renshe, admin.StandingQuery{}),
+		r.order(t, r.standing(t, demodata.Renshe, admin.StandingQuery{}),
 			ledger.FactChange{Type: ledger.FactMember, Key: string(dept), Action: ledger.Withdraw})
 	}
 	list, report := r.list(t, q.Subject)
 	r.wantAll(t, q.Subject, list) // only the tags in the successor's keyring lead to the access between the two
-	want := []verify.FormerMember{{Dept: demo.Shuiwu, TagsBy: demo.Gongan}, {Dept: demo.Weijian}}
+	want := []verify.FormerMember{{Dept: demodata.Shuiwu, TagsBy: demodata.Gongan}, {Dept: demodata.Weijian}}
 	if !report.Proven || !slices.Equal(list.Former, want) || !slices.Equal(report.List.Former, want) {
 		t.Errorf("proven %v, former members %v and %v", report.Proven, list.Former, report.List.Former)
 	}
-	for _, text := range []string{demo.Catalogue(demo.Weijian)[0].TitleEN, "has stated its tags",
+	for _, text := range []string{demodata.Catalogue(demodata.Weijian)[0].TitleEN, "has stated its tags",
 		"cannot be proven that none is missing"} {
 		if !strings.Contains(report.Text("en"), text) {
 			t.Errorf("the statement lacks %q:\n%s", text, report.Text("en"))
 		}
 	}
 
-	node.AlterStatements(r.Nodes[demo.Minzheng], func(s *verify.ListStatement) { s.Former[1].Tags = s.Tags })
-	if list, _ := r.list(t, q.Subject); !slices.Equal(list.Silent, []exchange.Dept{demo.Minzheng}) {
+	node.AlterStatements(r.Nodes[demodata.Minzheng], func(s *verify.ListStatement) { s.Former[1].Tags = s.Tags })
+	if list, _ := r.list(t, q.Subject); !slices.Equal(list.Silent, []exchange.Dept{demodata.Minzheng}) {
 		t.Errorf("a member that is no successor has stated tags: %+v", list)
 	}
-	paths, _ := r.draft(t, demo.Gongan)
-	if !strings.Contains(string(got(os.ReadFile(paths[0]))(t)), string(demo.IncomeCertificate)) {
+	paths, _ := r.draft(t, demodata.Gongan)
+	if !strings.Contains(string(got(os.ReadFile(paths[0]))(t)), string(demodata.IncomeCertificate)) {
 		t.Errorf("the withdrawn members' items are not drafted: %v", paths)
 	}
-	texts := got(governance.ReadMatters(r.Config(t, demo.Gongan).Rules))(t)
-	if files := got(matterfile.ParseBundle(demo.Gongan, 0, texts))(t); len(files) != 2 {
+	texts := got(governance.ReadMatters(r.Config(t, demodata.Gongan).Rules))(t)
+	if files := got(matterfile.ParseBundle(demodata.Gongan, 0, texts))(t); len(files) != 2 {
 		t.Errorf("the withdrawn lead's joint matter is not drafted: %v", paths)
 	}
 }
 
 // retirement pretends that the department has signed all its bundles again since it lost its signers.
 func (r reorganisation) retirement(t *testing.T) {
-	s := r.standing(t, demo.Gongan, admin.StandingQuery{})
-	m := s.Member(demo.Zhujian)
+	s := r.standing(t, demodata.Gongan, admin.StandingQuery{})
+	m := s.Member(demodata.Zhujian)
 	lost := slices.DeleteFunc(slices.Clone(m.Administrators), func(a exchange.Administrator) bool {
 		return a.Until == 0
 	})
@@ -344,12 +352,12 @@ func (r reorganisation) retirement(t *testing.T) {
 		func(a exchange.Administrator) bool { return a.Until != 0 })
 	r.order(t, s, m.Become(next))
 
-	s = r.standing(t, demo.Gongan, admin.StandingQuery{})
-	m = s.Member(demo.Zhujian)
+	s = r.standing(t, demodata.Gongan, admin.StandingQuery{})
+	m = s.Member(demodata.Zhujian)
 	lost[0].Until = 0
 	if _, err := m.Apply(gm.Emmansun(), s.Origin, lost[:1], nil, r.Now(), r.Now()); len(m.Retired) != len(lost) ||
 		!strings.Contains(fmt.Sprint(err), "are retired") {
 		t.Errorf("%d are retired; enrolling one again: %v", len(m.Retired), err)
 	}
-	got(node.Matters(r.Nodes[demo.Gongan]).DefinitionAt(t.Context(), demo.StoryMatter, demo.Zhujian, 1))(t)
+	got(node.Matters(r.Nodes[demodata.Gongan]).DefinitionAt(t.Context(), demo.StoryMatter, demodata.Zhujian, 1))(t)
 }

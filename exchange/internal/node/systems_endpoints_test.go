@@ -15,8 +15,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/impact"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger/replica"
@@ -37,8 +37,8 @@ func marriageEndpoint(name, field string) string {
 
 // systemEndpoints needs a signed list at zhujian.
 func systemEndpoints(t *testing.T, n *network) {
-	signed := newEndpointList(t, n, demo.Zhujian)
-	unsigned := newEndpointList(t, n, demo.Renshe)
+	signed := newEndpointList(t, n, demodata.Zhujian)
+	unsigned := newEndpointList(t, n, demodata.Renshe)
 	a := marriageEndpoint("aa", "marital_status")
 	b := marriageEndpoint("bb", "spouse_name")
 
@@ -108,7 +108,7 @@ func (l endpointList) holdsAfterRestore(a, b string) {
 	t := l.t
 	l.reload("exchange", a, b)
 	var file bytes.Buffer
-	got(l.Nodes[l.dept].Backup(t.Context(), node.BackupRequest{}, &file))(t)
+	got(l.Nodes[l.dept].Backup(t.Context(), admin.BackupRequest{}, &file))(t)
 	l.reload("exchange", a)
 	l.lastChange()
 	l.Stop(t, l.dept)
@@ -116,8 +116,8 @@ func (l endpointList) holdsAfterRestore(a, b string) {
 	l.wantDoctor("warn endpoint-unchecked", "warn endpoint-unchecked")
 	data := l.Config(t, l.dept).Data
 	check(t, os.RemoveAll(data))
-	restore := node.RestoreRequest{Config: l.Site(l.dept).Config, From: bytes.NewReader(file.Bytes())}
-	got(node.Restore(t.Context(), restore, l.Options(l.dept)))(t)
+	restore := maintain.RestoreRequest{Config: l.Site(l.dept).Config, From: bytes.NewReader(file.Bytes())}
+	got(maintain.Restore(t.Context(), restore, l.Options(l.dept)))(t)
 	l.Start(t, l.dept)
 	l.readyFromBehind(t)
 	l.want("[aa] [bb]")
@@ -176,7 +176,7 @@ func (l endpointList) want(names string) {
 func (l endpointList) wantDoctor(want ...string) {
 	l.t.Helper()
 	var found []string
-	for _, f := range node.Doctor(l.t.Context(), l.Site(l.dept).Config, l.Options(l.dept)) {
+	for _, f := range maintain.Doctor(l.t.Context(), l.Site(l.dept).Config, l.Options(l.dept)) {
 		if f.Check == "endpoint" {
 			found = append(found, f.State+" "+string(f.Reason))
 		}
@@ -191,8 +191,8 @@ func (l endpointList) wantBrokenAtHolder(want ...string) {
 	l.t.Helper()
 	wait.Until(l.t, fmt.Sprint("the holder is warned of ", want), func() bool {
 		query := admin.StandingQuery{Rules: true, Uses: true}
-		s := got(admin.Standing().Call(soon(l.t), l.Admin(l.t, demo.Minzheng), query))(l.t)
-		broken := impact.Breaks(s.Endpoints, impact.Rules(demo.Minzheng, nil, l.Now()))
+		s := got(admin.Standing().Call(soon(l.t), l.Admin(l.t, demodata.Minzheng), query))(l.t)
+		broken := impact.Breaks(s.Endpoints, impact.Rules(demodata.Minzheng, nil, l.Now()))
 		return slices.EqualFunc(broken, want, func(u impact.Use, id string) bool { return u.ID == id })
 	})
 }

@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
@@ -79,9 +80,9 @@ func signedSystems(t *testing.T, n *network, dept exchange.Dept) {
 	l.restartWithoutFiles()
 	l.confirmHold(t, dept, "system:archive") // that does not replace the signatures
 	l.want(http.StatusUnauthorized, "after a restart")
-	findings := node.Doctor(t.Context(), n.Site(dept).Config, n.Options(dept))
-	if !slices.ContainsFunc(findings, func(f node.Finding) bool {
-		return f.Reason == node.ReasonUnsignedSystem && f.Value == "archive"
+	findings := maintain.Doctor(t.Context(), n.Site(dept).Config, n.Options(dept))
+	if !slices.ContainsFunc(findings, func(f maintain.Finding) bool {
+		return f.Reason == maintain.ReasonUnsignedSystem && f.Value == "archive"
 	}) {
 		t.Errorf("doctor: %+v", findings)
 	}

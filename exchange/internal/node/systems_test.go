@@ -22,8 +22,7 @@ import (
 
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/policy/calendar"
 )
@@ -52,11 +51,11 @@ func clientCertificate(t *testing.T, path string, end time.Time) tls.Certificate
 func TestSystemsComeAndGo(t *testing.T) {
 	t.Parallel()
 	n := found(t)
-	n.Start(t, demo.Zhujian)
-	site, running := n.Site(demo.Zhujian), n.Nodes[demo.Zhujian]
+	n.Start(t, demodata.Zhujian)
+	site, running := n.Site(demodata.Zhujian), n.Nodes[demodata.Zhujian]
 	end := nodetest.Now().Add(24 * time.Hour).Truncate(time.Second)
-	first := clientCertificate(t, filepath.Join(n.NodeDir(demo.Zhujian), "first.pem"), end.Add(-time.Hour))
-	second := clientCertificate(t, filepath.Join(n.NodeDir(demo.Zhujian), "second.pem"), end)
+	first := clientCertificate(t, filepath.Join(n.NodeDir(demodata.Zhujian), "first.pem"), end.Add(-time.Hour))
+	second := clientCertificate(t, filepath.Join(n.NodeDir(demodata.Zhujian), "second.pem"), end)
 	roots := n.HTTP.Transport.(*http.Transport).TLSClientConfig.RootCAs
 	caller := func(cert tls.Certificate, h2 bool) (status func() int) {
 		tr := &http.Transport{ForceAttemptHTTP2: h2, TLSClientConfig: &tls.Config{RootCAs: roots,
@@ -76,7 +75,7 @@ func TestSystemsComeAndGo(t *testing.T) {
 		}
 	}
 	text := string(mustRead(t, site.Config))
-	reload := func(has string) (node.SystemsChange, error) {
+	reload := func(has string) (admin.SystemsChange, error) {
 		changed := text
 		if has != "" {
 			changed = strings.Replace(text, "systems:\n", "systems:\n- {name: archive, scopes: [catalogue], expires: '2999-01-01T00:00:00Z', "+has+"}\n", 1)
@@ -87,7 +86,7 @@ func TestSystemsComeAndGo(t *testing.T) {
 		return running.ReloadSystems(t.Context())
 	}
 	old, next, thief := caller(first, false), caller(second, true), caller(tls.Certificate{Certificate: first.Certificate, PrivateKey: second.PrivateKey}, false)
-	step := func(has string, want node.SystemsChange, statuses ...int) {
+	step := func(has string, want admin.SystemsChange, statuses ...int) {
 		t.Helper()
 		got, err := reload(has)
 		if want.File = site.Config; err != nil || !cmp.Equal(got, want) {
@@ -98,10 +97,10 @@ func TestSystemsComeAndGo(t *testing.T) {
 		}
 	}
 	archive := []string{"archive"}
-	step("", node.SystemsChange{}, 401, 401)
-	step("certificates: [first.pem]", node.SystemsChange{Added: archive}, 200, 401)
-	step("certificates: [first.pem]", node.SystemsChange{}, 200, 401)
-	step("certificates: [first.pem, second.pem]", node.SystemsChange{Changed: archive}, 200, 200)
+	step("", admin.SystemsChange{}, 401, 401)
+	step("certificates: [first.pem]", admin.SystemsChange{Added: archive}, 200, 401)
+	step("certificates: [first.pem]", admin.SystemsChange{}, 200, 401)
+	step("certificates: [first.pem, second.pem]", admin.SystemsChange{Changed: archive}, 200, 200)
 	if status := thief(); status != 0 {
 		t.Errorf("a certificate without its key gets %d", status)
 	}
@@ -111,7 +110,7 @@ func TestSystemsComeAndGo(t *testing.T) {
 	if list, err := running.Systems(t.Context()); err != nil || len(list) != 2 || !list[0].Ends.Equal(end) || list[0].Token || !list[1].Token {
 		t.Errorf("listed: %+v, %v", list, err)
 	}
-	_, page := n.Call(t, demo.Zhujian, "GET", "/metrics", "", nil)
+	_, page := n.Call(t, demodata.Zhujian, "GET", "/metrics", "", nil)
 	for what, end := range map[string]time.Time{"systems": end,
 		"calendar": calendar.Shipped().KnownUntil(nodetest.Now())} {
 		if want := fmt.Sprintf("\nxinqiao_%s_not_after_timestamp_seconds %g\n", what, float64(end.Unix())); !strings.Contains(string(page), want) {
@@ -125,18 +124,18 @@ func TestSystemsComeAndGo(t *testing.T) {
 			t.Errorf("%q is taken, or has changed something: %v", wrong, err)
 		}
 	}
-	step("certificates: [second.pem]", node.SystemsChange{Changed: archive}, 401, 200)
+	step("certificates: [second.pem]", admin.SystemsChange{Changed: archive}, 401, 200)
 	held := []admin.RestoreHold{{Name: "system:archive", Reason: admin.HoldFormer}}
-	step("certificates: [first.pem]", node.SystemsChange{Refused: archive, Holds: held}, 401, 401)
-	step("certificates: [second.pem]", node.SystemsChange{Added: archive}, 401, 200)
-	step("certificates: [first.pem, second.pem]"+token, node.SystemsChange{Refused: archive, Holds: held}, 401, 401)
-	n.confirmHold(t, demo.Zhujian, "system:archive")
-	step("certificates: [second.pem, first.pem]", node.SystemsChange{Changed: archive, Looser: archive}, 200, 200)
-	step("", node.SystemsChange{Removed: archive}, 401, 401)
-	step("certificates: [second.pem]", node.SystemsChange{Holds: held}, 401, 401)
-	n.Stop(t, demo.Zhujian)
-	n.Start(t, demo.Zhujian)
-	if list := got(n.Nodes[demo.Zhujian].Systems(t.Context()))(t); len(list) != 1 {
+	step("certificates: [first.pem]", admin.SystemsChange{Refused: archive, Holds: held}, 401, 401)
+	step("certificates: [second.pem]", admin.SystemsChange{Added: archive}, 401, 200)
+	step("certificates: [first.pem, second.pem]"+token, admin.SystemsChange{Refused: archive, Holds: held}, 401, 401)
+	n.confirmHold(t, demodata.Zhujian, "system:archive")
+	step("certificates: [second.pem, first.pem]", admin.SystemsChange{Changed: archive, Looser: archive}, 200, 200)
+	step("", admin.SystemsChange{Removed: archive}, 401, 401)
+	step("certificates: [second.pem]", admin.SystemsChange{Holds: held}, 401, 401)
+	n.Stop(t, demodata.Zhujian)
+	n.Start(t, demodata.Zhujian)
+	if list := got(n.Nodes[demodata.Zhujian].Systems(t.Context()))(t); len(list) != 1 {
 		t.Errorf("a restart has admitted the removed system: %+v", list)
 	}
 }

@@ -17,7 +17,10 @@ import (
 	"xinqiao/crypto/rfc3161/tsatest"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
+	"xinqiao/exchange/internal/node/stamping"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/exchange/testkit/wait"
@@ -30,7 +33,7 @@ type stampingNode struct {
 	*network
 	dept      exchange.Dept
 	authority *tsatest.Authority
-	settings  node.Timestamps
+	settings  stamping.Authority
 
 	hang, hanging atomic.Bool
 }
@@ -48,13 +51,13 @@ func (n *network) stamping(t *testing.T, dept exchange.Dept) *stampingNode {
 		<-r.Context().Done()
 	}))
 	t.Cleanup(server.Close)
-	s.settings = node.Timestamps{URL: server.URL, Root: filepath.Join(t.TempDir(), "tsa.pem"), Hash: "sm3",
+	s.settings = stamping.Authority{URL: server.URL, Root: filepath.Join(t.TempDir(), "tsa.pem"), Hash: "sm3",
 		Interval: time.Second}
 	got(0, os.WriteFile(s.settings.Root, s.authority.Root, 0o600))(t)
 	return s
 }
 
-func (s *stampingNode) configure(c *node.Config) {
+func (s *stampingNode) configure(c *host.Config) {
 	if c.Department == s.dept {
 		c.Timestamps = new(s.settings)
 	}
@@ -85,7 +88,7 @@ func (s *stampingNode) beforeBackup(t *testing.T, a exchange.Answer) (restored f
 	evidence := got(system.Evidence(soon(t), a.Receipt.Index))(t)
 	stamp := s.dates(t, evidence)
 	s.dates(t, got(system.ResponseCertificate(soon(t), a.ID, "en"))(t))
-	_, err := s.Clients[demo.Minzheng].Timestamp(soon(t), 1, 0)
+	_, err := s.Clients[demodata.Minzheng].Timestamp(soon(t), 1, 0)
 	if err == nil || exchange.AsError(err).Code != exchange.CodeNoStamps {
 		t.Errorf("a node without an authority: %v", err)
 	}
@@ -117,12 +120,12 @@ func doctorChecksTimestamps(t *testing.T, p patient) {
 	with := func(root []byte) map[string]string {
 		return map[string]string{"timestamps": "{url: 'http://tsa.example', root: " + p.file(string(root), 0o600) + "}"}
 	}
-	p.finds("an authority", p.look(0, with(authority.Root)), "timestamps", node.FindingWarn,
-		node.ReasonTimestampsUntried)
-	p.finds("no root", p.look(0, with(nil)), "timestamps", node.FindingFail, node.ReasonConfig)
+	p.finds("an authority", p.look(0, with(authority.Root)), "timestamps", maintain.FindingWarn,
+		maintain.ReasonTimestampsUntried)
+	p.finds("no root", p.look(0, with(nil)), "timestamps", maintain.FindingFail, maintain.ReasonConfig)
 	for later, want := range map[time.Duration]bool{0: false, 11 * day: true} {
-		warns := slices.ContainsFunc(p.look(later, with(authority.Root)), func(f node.Finding) bool {
-			return f.Reason == node.ReasonExpiry && strings.HasPrefix(f.Value, "timestamps.root")
+		warns := slices.ContainsFunc(p.look(later, with(authority.Root)), func(f maintain.Finding) bool {
+			return f.Reason == maintain.ReasonExpiry && strings.HasPrefix(f.Value, "timestamps.root")
 		})
 		if warns != want {
 			t.Errorf("%v later, a warning about the root: %v, want %v", later, warns, want)

@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/core/tracing"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -72,7 +73,7 @@ func (n *network) askTraced(
 ) (requester, holder logLine, id string) {
 	t.Helper()
 	header = append(header, "Traceparent", "00-"+trace+"-"+callersSpan+"-01", "Tracestate", "vendor=private")
-	status, body := n.Call(t, demo.Zhujian, "POST", "/api/v1/exchanges", client.NewKey(), inJSON(t, q), header...)
+	status, body := n.Call(t, demodata.Zhujian, "POST", "/api/v1/exchanges", client.NewKey(), inJSON(t, q), header...)
 	var response struct{ ID string }
 	if err := json.Unmarshal(body, &response); err != nil || status != want {
 		t.Fatalf("status %d: %s", status, body)
@@ -84,7 +85,8 @@ func (n *network) askTraced(
 	requester = n.logLine(t, "api request", key)
 	holder = n.logLine(t, handled, key)
 	if requester.Exchange == "" || holder.Exchange != requester.Exchange || holder.Trace != requester.Trace ||
-		holder.Level != "INFO" || holder.Department != string(q.Holder) || holder.Requester != string(demo.Zhujian) {
+		holder.Level != "INFO" || holder.Department != string(q.Holder) ||
+		holder.Requester != string(demodata.Zhujian) {
 		t.Errorf("the requester logs %+v, and the holder %+v", requester, holder)
 	}
 	return requester, holder, response.ID
@@ -109,7 +111,7 @@ func (n *network) consented(
 }
 
 func tracedToTheSource(t *testing.T, n *network) {
-	q := n.consented(t, "ZJ-TRACE", demo.Shuiwu, demo.IncomeCertificate, "year")
+	q := n.consented(t, "ZJ-TRACE", demodata.Shuiwu, demodata.IncomeCertificate, "year")
 	trace := tracing.New().ID()
 	if _, holder, id := n.askTraced(t, trace, q, 200); holder.Trace != trace || holder.Exchange != id ||
 		holder.Outcome != "allowed" {
@@ -120,7 +122,7 @@ func tracedToTheSource(t *testing.T, n *network) {
 		t.Errorf("the service gets more than the trace id: %s", h)
 	}
 	raw, _ := hex.DecodeString(trace)
-	for _, dept := range []exchange.Dept{demo.Zhujian, demo.Shuiwu} {
+	for _, dept := range []exchange.Dept{demodata.Zhujian, demodata.Shuiwu} {
 		for path, content := range nodetest.Files(t, n.NodeDir(dept)) {
 			if bytes.Contains(content, []byte(trace)) || bytes.Contains(content, raw) {
 				t.Errorf("%s has the trace id", path)
@@ -148,7 +150,7 @@ func tracedToTheSource(t *testing.T, n *network) {
 }
 
 func tracedWhileTheSourceIsDown(t *testing.T, n *network) {
-	q := n.consented(t, "ZJ-TRACE-DOWN", demo.Gongan, demo.HouseholdRecord, "name")
+	q := n.consented(t, "ZJ-TRACE-DOWN", demodata.Gongan, demodata.HouseholdRecord, "name")
 	first, _, task := n.askTraced(t, tracing.New().ID(), q, 202, "Prefer", "respond-async")
 	n.logLine(t, "a permitted exchange failed", first.Trace)
 	if queued := n.logLine(t, "request queued", task); queued.Trace != first.Trace {
@@ -158,17 +160,17 @@ func tracedWhileTheSourceIsDown(t *testing.T, n *network) {
 	if holder := n.logLine(t, handled, retry.Trace); retry.Trace == first.Trace || holder.Exchange != first.Exchange {
 		t.Errorf("the retry is %+v, and at the holder %+v", retry, holder)
 	}
-	if err := n.Clients[demo.Zhujian].Cancel(soon(t), task); err != nil {
+	if err := n.Clients[demodata.Zhujian].Cancel(soon(t), task); err != nil {
 		t.Error(err)
 	}
 }
 
 // holderChecksTheTrace: the holder relies neither on the requester's check nor on its sending a trace at all.
 func holderChecksTheTrace(t *testing.T, n *network) {
-	other := n.turn(t, demo.Weijian)
+	other := n.turn(t, demodata.Weijian)
 	send := func(trace *tracing.Trace, msg []byte) {
 		t.Helper()
-		if _, err := other.client.Ask(tracing.With(t.Context(), trace), demo.Minzheng, msg); err != nil {
+		if _, err := other.client.Ask(tracing.With(t.Context(), trace), demodata.Minzheng, msg); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -14,8 +14,10 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -37,7 +39,7 @@ func tokenOf(u exchange.Unit) string { return fmt.Sprintf("%x", string(u)) }
 // giveUnits adds them to the configuration and has the roster signed.
 func giveUnits(t *testing.T, n *network) {
 	t.Helper()
-	path, cfg := n.Site(demo.Zhujian).Config, n.Config(t, demo.Zhujian)
+	path, cfg := n.Site(demodata.Zhujian).Config, n.Config(t, demodata.Zhujian)
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -56,9 +58,9 @@ func giveUnits(t *testing.T, n *network) {
 	if err := os.WriteFile(filepath.Join(filepath.Dir(path), "town.json"), []byte(townNotice), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	standing, err := node.FoundingStanding(cfg.Genesis)
+	standing, err := governance.FoundingStanding(cfg.Genesis)
 	if err == nil {
-		err = n.Site(demo.Zhujian).SignRoster(nil, standing, n.Now())
+		err = n.Site(demodata.Zhujian).SignRoster(nil, standing, n.Now())
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -70,7 +72,7 @@ func (n *network) township(t *testing.T, u exchange.Unit) *client.Client {
 	t.Helper()
 	pool := x509.NewCertPool()
 	pool.AppendCertsFromPEM(n.WebCA)
-	return client.New(n.Site(demo.Zhujian).URL, pool, tokenOf(u))
+	return client.New(n.Site(demodata.Zhujian).URL, pool, tokenOf(u))
 }
 
 // townConsent has a unit register a consent that its own people have witnessed.
@@ -100,7 +102,7 @@ func units(t *testing.T, n *network) {
 		t.Fatalf("%v, %v: %v", answer.Outcome, answer.Reasons, err)
 	}
 	at := answer.Receipt.Index
-	for name, c := range map[string]*client.Client{"the town": ours, "the bureau": n.Clients[demo.Zhujian], "the holder": n.Clients[demo.Minzheng]} {
+	for name, c := range map[string]*client.Client{"the town": ours, "the bureau": n.Clients[demodata.Zhujian], "the holder": n.Clients[demodata.Minzheng]} {
 		wait.Until(t, name+" finds it by the unit", func() bool {
 			rows, _, err := c.Search(soon(t), exchange.LedgerQuery{Unit: town, Case: "CG-1"})
 			return err == nil && len(rows) == 1 && rows[0].Index == at && rows[0].Unit == town
@@ -204,7 +206,7 @@ func units(t *testing.T, n *network) {
 
 // unitGone suspends a whole unit, and no other.
 func unitGone(t *testing.T, n *network, q exchange.Question, ours, theirs *client.Client) {
-	gone, err := n.Nodes[demo.Zhujian].Suspend(soon(t), node.Suspension{Unit: town})
+	gone, err := n.Nodes[demodata.Zhujian].Publisher().Suspend(soon(t), admin.Suspension{Unit: town})
 	if err != nil || !slices.Equal(gone, []exchange.Operator{townsman, "cg-02"}) {
 		t.Errorf("suspended are %v, %v", gone, err)
 	}

@@ -17,7 +17,8 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
@@ -34,8 +35,8 @@ func TestUpgradeMode(t *testing.T) {
 	t.Parallel()
 	u := upgrading{network: found(t)}
 	u.authority = u.AuthorityKeys(t)
-	nodetest.DropFeatures(t, u.Config(t, demo.Zhujian).Genesis, u.authority, ledger.Features()...)
-	u.Start(t, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Shuiwu)
+	nodetest.DropFeatures(t, u.Config(t, demodata.Zhujian).Genesis, u.authority, ledger.Features()...)
+	u.Start(t, demodata.Minzheng, demodata.Zhujian, demodata.Renshe, demodata.Shuiwu)
 	for _, dept := range u.Running() {
 		wait.Until(t, "only upgrade mode keeps "+string(dept)+" from being ready", func() bool {
 			return slices.Equal(u.failingChecks(t, dept), []string{"upgrade"})
@@ -44,15 +45,16 @@ func TestUpgradeMode(t *testing.T) {
 	u.refusesBusiness(t)
 	u.keepsWayOut(t)
 	var backup bytes.Buffer
-	got(admin.Backup().Call(t.Context(), u.Admin(t, demo.Shuiwu), admin.BackupRequest{}, &backup))(t)
-	u.Stop(t, demo.Shuiwu)
-	u.restore(t, demo.Shuiwu, backup.Bytes())
-	u.Start(t, demo.Shuiwu)
+	got(admin.Backup().Call(t.Context(), u.Admin(t, demodata.Shuiwu), admin.BackupRequest{}, &backup))(t)
+	u.Stop(t, demodata.Shuiwu)
+	u.restore(t, demodata.Shuiwu, backup.Bytes())
+	u.Start(t, demodata.Shuiwu)
 	u.enablesWithoutLostMembers(t)
 
 	u.Ready(t)
 	consent := u.consent(t, form(demo.Wife(), "ZJ-UPGRADED", 1))
-	if a := u.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-UPGRADED", consent.ID)); a.Outcome != exchange.Allowed {
+	if a := u.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-UPGRADED",
+		consent.ID)); a.Outcome != exchange.Allowed {
 		t.Errorf("after the upgrade: %s for %v", a.Outcome, a.Reasons)
 	}
 	if status, _ := u.get(t, u.Portal+"/"); status != http.StatusSeeOther {
@@ -60,9 +62,9 @@ func TestUpgradeMode(t *testing.T) {
 	}
 	u.wroteNothingElse(t)
 
-	u.Stop(t, demo.Shuiwu)
-	u.restore(t, demo.Shuiwu, backup.Bytes())
-	u.Start(t, demo.Shuiwu) // below the entries that enabled the features
+	u.Stop(t, demodata.Shuiwu)
+	u.restore(t, demodata.Shuiwu, backup.Bytes())
+	u.Start(t, demodata.Shuiwu) // below the entries that enabled the features
 	u.readyFromBehind(t)
 }
 
@@ -92,8 +94,8 @@ func (u upgrading) failingChecks(t *testing.T, dept exchange.Dept) (names []stri
 func (u upgrading) restore(t *testing.T, dept exchange.Dept, backup []byte) {
 	t.Helper()
 	check(t, os.RemoveAll(u.Config(t, dept).Data))
-	request := node.RestoreRequest{Config: u.Site(dept).Config, From: bytes.NewReader(backup)}
-	got(node.Restore(t.Context(), request, u.Options(dept)))(t)
+	request := maintain.RestoreRequest{Config: u.Site(dept).Config, From: bytes.NewReader(backup)}
+	got(maintain.Restore(t.Context(), request, u.Options(dept)))(t)
 }
 
 func (u upgrading) refusesBusiness(t *testing.T) {
@@ -101,7 +103,8 @@ func (u upgrading) refusesBusiness(t *testing.T) {
 	for _, route := range []string{"POST /api/v1/exchanges", "POST /api/v1/duties", "GET /api/v1/catalogue",
 		"GET /api/v1/exchanges/0198a000-0000-7000-8000-000000000000", "GET /api/v1/events"} {
 		method, path, _ := strings.Cut(route, " ")
-		status, body := u.Call(t, demo.Zhujian, method, path, "upgrading-0000000001", request, "Accept-Language", "en")
+		status, body := u.Call(t, demodata.Zhujian, method, path, "upgrading-0000000001", request, "Accept-Language",
+			"en")
 		var p api.Problem
 		check(t, json.Unmarshal(body, &p))
 		if status != http.StatusServiceUnavailable || p.Code != exchange.CodeUpgrade || !p.Retryable ||
@@ -109,25 +112,25 @@ func (u upgrading) refusesBusiness(t *testing.T) {
 			t.Errorf("%s: status %d: %s", route, status, body)
 		}
 	}
-	status, body := u.Call(t, demo.Zhujian, http.MethodPost, "/api/v1/endpoints/counter/any", "", request)
+	status, body := u.Call(t, demodata.Zhujian, http.MethodPost, "/api/v1/endpoints/counter/any", "", request)
 	if status != http.StatusServiceUnavailable || !bytes.Contains(body, []byte(exchange.CodeUpgrade)) {
 		t.Errorf("an endpoint: status %d: %s", status, body)
 	}
 	for url, want := range map[string]string{
-		u.Site(demo.Zhujian).URL + "/console/": "being upgraded",
-		u.Portal + "/":                         "being upgraded",
-		u.Portal + "/api/v1/accesses":          string(exchange.CodeUpgrade),
+		u.Site(demodata.Zhujian).URL + "/console/": "being upgraded",
+		u.Portal + "/":                "being upgraded",
+		u.Portal + "/api/v1/accesses": string(exchange.CodeUpgrade),
 	} {
 		status, body := u.get(t, url)
 		if status != http.StatusServiceUnavailable || !bytes.Contains(body, []byte(want)) {
 			t.Errorf("%s: status %d: %s", url, status, body)
 		}
 	}
-	ctx, socket := t.Context(), u.Admin(t, demo.Minzheng)
+	ctx, socket := t.Context(), u.Admin(t, demodata.Minzheng)
 	_, catalogue := admin.PublishCatalogue().Call(ctx, socket, admin.None{})
 	_, notices := admin.ListNotices().Call(ctx, socket, "")
 	_, export := admin.Export().Call(ctx, socket, admin.ExportRequest{Details: true}, io.Discard)
-	_, login := u.Site(demo.Minzheng).LogIn(ctx, u.HTTP, exchange.AuditAdmin)
+	_, login := u.Site(demodata.Minzheng).LogIn(ctx, u.HTTP, exchange.AuditAdmin)
 	refused := map[string]error{"catalogue": catalogue, "notices": notices, "export": export, "login": login}
 	for what, err := range refused {
 		if err == nil || exchange.AsError(err).Code != exchange.CodeUpgrade {
@@ -137,16 +140,16 @@ func (u upgrading) refusesBusiness(t *testing.T) {
 }
 
 func (u upgrading) keepsWayOut(t *testing.T) {
-	ctx, socket := t.Context(), u.Admin(t, demo.Minzheng)
+	ctx, socket := t.Context(), u.Admin(t, demodata.Minzheng)
 	if s := got(admin.Status().Call(ctx, socket, admin.None{}))(t); s.Ready || s.ProblemKeys[0] == nil {
 		t.Errorf("status: ready is %t, with the problems %q", s.Ready, s.Problems)
 	}
 	if report := got(admin.ListFeatures().Call(ctx, socket, admin.None{}))(t); !report.UpgradeMode {
 		t.Errorf("features: %+v", report)
 	}
-	findings := node.Doctor(ctx, u.Site(demo.Minzheng).Config, u.Options(demo.Minzheng))
-	if !slices.ContainsFunc(findings, func(f node.Finding) bool {
-		return f.Reason == node.ReasonUpgradeMode && f.State == node.FindingFail
+	findings := maintain.Doctor(ctx, u.Site(demodata.Minzheng).Config, u.Options(demodata.Minzheng))
+	if !slices.ContainsFunc(findings, func(f maintain.Finding) bool {
+		return f.Reason == maintain.ReasonUpgradeMode && f.State == maintain.FindingFail
 	}) {
 		t.Errorf("doctor does not report upgrade mode: %+v", findings)
 	}
@@ -158,22 +161,22 @@ func (u upgrading) keepsWayOut(t *testing.T) {
 
 // replacesDormantRule has a rule that the features would put into effect named by doctor, and then removed.
 func (u upgrading) replacesDormantRule(t *testing.T) {
-	site, holder := u.Site(demo.Minzheng), u.Nodes[demo.Minzheng]
+	site, holder := u.Site(demodata.Minzheng), u.Nodes[demodata.Minzheng]
 	dormant := func() bool {
-		return slices.ContainsFunc(node.Doctor(t.Context(), site.Config, u.Options(demo.Minzheng)),
-			func(f node.Finding) bool { return strings.Contains(f.Value, "subject_request takes effect") })
+		return slices.ContainsFunc(maintain.Doctor(t.Context(), site.Config, u.Options(demodata.Minzheng)),
+			func(f maintain.Finding) bool { return strings.Contains(f.Value, "subject_request takes effect") })
 	}
 	if !dormant() {
 		t.Fatal("doctor names no rule for people's own requests")
 	}
-	got(admin.PublishRules().Call(t.Context(), u.Admin(t, demo.Minzheng), admin.None{}))(t)
-	for _, file := range got(filepath.Glob(filepath.Join(u.NodeDir(demo.Minzheng), "rules", "*.yaml")))(t) {
+	got(admin.PublishRules().Call(t.Context(), u.Admin(t, demodata.Minzheng), admin.None{}))(t)
+	for _, file := range got(filepath.Glob(filepath.Join(u.NodeDir(demodata.Minzheng), "rules", "*.yaml")))(t) {
 		if bytes.Contains(mustRead(t, file), []byte("subject_request")) {
 			check(t, os.Remove(file))
 		}
 	}
-	check(t, site.SignRules(got(holder.RuleStanding(t.Context()))(t), u.Now()))
-	published := got(admin.PublishRules().Call(t.Context(), u.Admin(t, demo.Minzheng), admin.None{}))(t)
+	check(t, site.SignRules(got(holder.Publisher().RuleStanding(t.Context()))(t), u.Now()))
+	published := got(admin.PublishRules().Call(t.Context(), u.Admin(t, demodata.Minzheng), admin.None{}))(t)
 	if !published[0].Changed || dormant() {
 		t.Errorf("the rules were not replaced: %+v", published)
 	}
@@ -182,7 +185,7 @@ func (u upgrading) replacesDormantRule(t *testing.T) {
 // order submits a change of the sharing authority through the admin socket.
 func (u upgrading) order(t *testing.T, changes ...ledger.FactChange) error {
 	t.Helper()
-	socket := u.Admin(t, demo.Zhujian)
+	socket := u.Admin(t, demodata.Zhujian)
 	s := got(admin.Standing().Call(t.Context(), socket, admin.StandingQuery{}))(t)
 	order := got(s.Order(gm.Emmansun(), u.authority, u.Now(), changes...))(t)
 	_, err := admin.SubmitOrder().Call(t.Context(), socket, order)
@@ -195,18 +198,19 @@ func (u upgrading) enablesWithoutLostMembers(t *testing.T) {
 		enable = append(enable, f.Enable())
 	}
 	wait.Until(t, "the restored node follows the ledger", func() bool {
-		return slices.Equal(u.failingChecks(t, demo.Shuiwu), []string{"upgrade"})
+		return slices.Equal(u.failingChecks(t, demodata.Shuiwu), []string{"upgrade"})
 	})
 	err := u.order(t, enable...)
 	if err == nil || !strings.Contains(err.Error(), "gongan is unreachable; weijian is unreachable") ||
 		!strings.Contains(exchange.AsError(err).Hint, "xinqiao member withdraw") {
 		t.Fatalf("with lost members: %v", err)
 	}
-	check(t, u.order(t, ledger.FactChange{Type: ledger.FactMember, Key: string(demo.Weijian), Action: ledger.Withdraw},
-		ledger.FactChange{Type: ledger.FactCert, Key: string(demo.Gongan), Action: ledger.Withdraw}))
+	check(t, u.order(t, ledger.FactChange{Type: ledger.FactMember, Key: string(demodata.Weijian),
+		Action: ledger.Withdraw},
+		ledger.FactChange{Type: ledger.FactCert, Key: string(demodata.Gongan), Action: ledger.Withdraw}))
 	last := len(enable) - 1
 	check(t, u.order(t, enable[:last]...))
-	if failing := u.failingChecks(t, demo.Zhujian); !slices.Contains(failing, "upgrade") {
+	if failing := u.failingChecks(t, demodata.Zhujian); !slices.Contains(failing, "upgrade") {
 		t.Errorf("with one feature missing, only these checks fail: %v", failing)
 	}
 	check(t, u.order(t, enable[last]))
@@ -214,14 +218,14 @@ func (u upgrading) enablesWithoutLostMembers(t *testing.T) {
 
 // wroteNothingElse checks that the members appended only what they were told to before the last feature was enabled.
 func (u upgrading) wroteNothingElse(t *testing.T) {
-	rows := u.rows(t, demo.Zhujian, func(exchange.LedgerRow) bool { return true })
+	rows := u.rows(t, demodata.Zhujian, func(exchange.LedgerRow) bool { return true })
 	enabled := slices.IndexFunc(rows, func(r exchange.LedgerRow) bool { return r.Kind == "feature" }) // newest first
 	before := rows[enabled:]
 	if !slices.ContainsFunc(before, func(r exchange.LedgerRow) bool { return r.Kind == "rules" }) {
 		t.Fatal("the rules that were published in upgrade mode are not before the last feature")
 	}
 	for _, r := range before {
-		told := r.Author == demo.Minzheng &&
+		told := r.Author == demodata.Minzheng &&
 			slices.Contains([]string{"rules", "restrictions", "roster", "part"}, r.Kind)
 		if r.Author != exchange.Authority && r.Kind != "clock" && !told {
 			t.Errorf("%s appended entry %d (%s) in upgrade mode", r.Author, r.Index, r.Kind)

@@ -13,15 +13,16 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
 // administer reaches a node as its administrator does, on the same machine.
 func (n *network) administer(t *testing.T, dept exchange.Dept, path string) []byte {
 	t.Helper()
-	socket := filepath.Join(n.Config(t, dept).Data, node.AdminSocket)
+	socket := filepath.Join(n.Config(t, dept).Data, admin.SocketName)
 	admin := http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "unix", socket)
 	}}}
@@ -74,11 +75,11 @@ func (n *network) listed(t *testing.T, dept exchange.Dept, which string) {
 func whoLooked(t *testing.T, n *network) {
 	const looked = "ZJ-LOOKED"
 	for range 2 {
-		if a := n.ask(t, demo.Zhujian, question(demo.Husband(), looked, "")); a.Outcome != exchange.Refused {
+		if a := n.ask(t, demodata.Zhujian, question(demo.Husband(), looked, "")); a.Outcome != exchange.Refused {
 			t.Fatalf("outcome %s", a.Outcome)
 		}
 	}
-	sdk := n.Clients[demo.Minzheng]
+	sdk := n.Clients[demodata.Minzheng]
 	var found []exchange.LedgerRow
 	wait.Until(t, "the case is found, page by page", func() bool {
 		found = nil
@@ -103,12 +104,12 @@ func whoLooked(t *testing.T, n *network) {
 			t.Fatalf("%+v, %v", row, err)
 		}
 	}
-	n.administer(t, demo.Minzheng, "/export?first="+at+"&next="+fmt.Sprint(found[0].Index+1))
+	n.administer(t, demodata.Minzheng, "/export?first="+at+"&next="+fmt.Sprint(found[0].Index+1))
 	me, err := user.Current()
 	if err != nil {
 		t.Fatal(err)
 	}
-	system := n.Config(t, demo.Minzheng).Systems[0].Name
+	system := n.Config(t, demodata.Minzheng).Systems[0].Name
 	for name, want := range map[string]struct {
 		by   string
 		mine func(exchange.Viewing) bool
@@ -125,18 +126,18 @@ func whoLooked(t *testing.T, n *network) {
 		}},
 	} {
 		var own []exchange.LedgerRow
-		wait.Until(t, name+" is on record", func() bool { own = n.views(t, demo.Minzheng, demo.Minzheng, want.mine); return len(own) > 0 })
+		wait.Until(t, name+" is on record", func() bool { own = n.views(t, demodata.Minzheng, demodata.Minzheng, want.mine); return len(own) > 0 })
 		if len(own) != 1 || !strings.Contains(own[0].Viewing.By, want.by) {
 			t.Errorf("%s has %d entries, by %q, want one by %s", name, len(own), own[0].Viewing.By, want.by)
 		}
-		if !slices.Contains(n.lookedBy(t, demo.Minzheng, demo.Minzheng, want.by), own[0].Index) {
+		if !slices.Contains(n.lookedBy(t, demodata.Minzheng, demodata.Minzheng, want.by), own[0].Index) {
 			t.Errorf("%s is not found by %s", name, want.by)
 		}
-		if found := n.lookedBy(t, demo.Gongan, demo.Minzheng, want.by); len(found) > 0 {
+		if found := n.lookedBy(t, demodata.Gongan, demodata.Minzheng, want.by); len(found) > 0 {
 			t.Errorf("another department finds who has looked: %v", found)
 		}
 		var row exchange.LedgerRow
-		wait.Until(t, name+" is seen elsewhere", func() bool { row, err = n.Clients[demo.Gongan].Row(soon(t), own[0].Index); return err == nil })
+		wait.Until(t, name+" is seen elsewhere", func() bool { row, err = n.Clients[demodata.Gongan].Row(soon(t), own[0].Index); return err == nil })
 		if v := row.Viewing; v == nil || v.Action != own[0].Viewing.Action || v.By != "" || v.Sight != "" || len(v.For) > 0 {
 			t.Errorf("another department sees %s as %+v", name, v)
 		}

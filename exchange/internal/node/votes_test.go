@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
@@ -53,7 +54,7 @@ func TestVoteMoves(t *testing.T) {
 	n := grow(t)
 	a := n.authority(t)
 	var entries [][]byte
-	for _, e := range []ledger.Entry{a.voting(t, demo.Gongan, false), a.voting(t, demo.Weijian, true)} {
+	for _, e := range []ledger.Entry{a.voting(t, demodata.Gongan, false), a.voting(t, demodata.Weijian, true)} {
 		b, err := e.Encode()
 		if err != nil {
 			t.Fatal(err)
@@ -81,18 +82,19 @@ func TestVoteMoves(t *testing.T) {
 	// A node without a leader is sent only the members that its ledger lacks, each with its certificates.
 	genesis := uint64(len(a.first.Entries))
 	for size, want := range map[uint64]int{0: len(n.All()), genesis: 2, genesis + 1<<20: 0} {
-		m, err := node.MembersSince(t.Context(), n.Nodes[demo.Shuiwu], demo.Minzheng, size)
+		m, err := node.MembersSince(t.Context(), n.Nodes[demodata.Shuiwu], demodata.Minzheng, size)
 		delete(m.Certs, exchange.Authority)
-		if err != nil || len(m.Members) != want || len(m.Certs) != want || want > 0 && !m.Members[demo.Weijian].Voter {
+		if err != nil || len(m.Members) != want || len(m.Certs) != want || want > 0 &&
+			!m.Members[demodata.Weijian].Voter {
 			t.Errorf("members since entry %d: got %v with %d certificates, %v; want %d", size, m.Members, len(m.Certs),
 				err, want)
 		}
 	}
-	n.Stop(t, demo.Gongan)
+	n.Stop(t, demodata.Gongan)
 	n.Ready(t)
 	c := n.consent(t, form(demo.Wife(), "ZJ-VOTES-1", 5))
-	if a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-VOTES-1", c.ID)); a.Outcome != exchange.Allowed {
+	if a := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-VOTES-1", c.ID)); a.Outcome != exchange.Allowed {
 		t.Errorf("%s for %v", a.Outcome, a.Reasons)
 	}
-	wait.Until(t, "a checkpoint over it", func() bool { return says(demo.Minzheng, "xinqiao_ledger_cosigned_lag_entries 0") })
+	wait.Until(t, "a checkpoint over it", func() bool { return says(demodata.Minzheng, "xinqiao_ledger_cosigned_lag_entries 0") })
 }

@@ -20,6 +20,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -32,8 +33,8 @@ var (
 // metricsAsDocumented compares what a node serves with deploy/docs/reference/metrics.md, both
 // ways, and has promtool check its form.
 func metricsAsDocumented(t *testing.T, n *network) {
-	n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-METRICS", "")) // so that every route has been used
-	n.Call(t, demo.Minzheng, "GET", "/api/v1/catalogue", "", nil)
+	n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-METRICS", "")) // so that every route has been used
+	n.Call(t, demodata.Minzheng, "GET", "/api/v1/catalogue", "", nil)
 	doc, err := os.ReadFile(filepath.Join("..", "..", "..", "deploy", "docs", "reference", "metrics.md"))
 	if err != nil {
 		t.Fatal(err)
@@ -46,7 +47,7 @@ func metricsAsDocumented(t *testing.T, n *network) {
 		}
 		return found
 	}
-	for _, dept := range []exchange.Dept{demo.Zhujian, demo.Minzheng} {
+	for _, dept := range []exchange.Dept{demodata.Zhujian, demodata.Minzheng} {
 		_, page := n.Call(t, dept, "GET", "/metrics", "", nil)
 		if diff := cmp.Diff(table(documented, doc), table(served, page)); diff != "" {
 			t.Errorf("deploy/docs/reference/metrics.md and %s (-documented +served):\n%s", dept, diff)
@@ -60,7 +61,7 @@ func metricsAsDocumented(t *testing.T, n *network) {
 		}
 	}
 	e2etest.Run(t, "promtool", func(t *testing.T) {
-		_, page := n.Call(t, demo.Minzheng, "GET", "/metrics", "", nil)
+		_, page := n.Call(t, demodata.Minzheng, "GET", "/metrics", "", nil)
 		cmd := exec.CommandContext(t.Context(), "promtool", "check", "metrics")
 		cmd.Stdin = bytes.NewReader(page)
 		if out, err := cmd.CombinedOutput(); err != nil {
@@ -85,7 +86,7 @@ func (f forwarder) RoundTrip(r *http.Request) (*http.Response, error) {
 // another department's, and a page that hands the signature on.
 func (n *network) loginCode(t *testing.T) string {
 	t.Helper()
-	site, other := n.Site(demo.Minzheng), n.Site(demo.Zhujian)
+	site, other := n.Site(demodata.Minzheng), n.Site(demodata.Zhujian)
 	host := strings.TrimPrefix(site.URL, "https://")
 	other.URL = site.URL
 	if link, err := other.LogIn(soon(t), n.HTTP, exchange.AuditAdmin); err == nil {
@@ -109,7 +110,7 @@ func (n *network) loginCode(t *testing.T) string {
 // ledgerPages goes the officer's way over plain HTTP: log in, the denied entry's page with
 // its code.
 func ledgerPages(t *testing.T, n *network) {
-	denied := n.ask(t, demo.Zhujian, question(demo.Husband(), "ZJ-PAGES", ""))
+	denied := n.ask(t, demodata.Zhujian, question(demo.Husband(), "ZJ-PAGES", ""))
 	if denied.Outcome != exchange.Refused {
 		t.Fatalf("outcome %s", denied.Outcome)
 	}
@@ -120,7 +121,7 @@ func ledgerPages(t *testing.T, n *network) {
 	}
 	officer := &http.Client{Jar: jar, Transport: n.HTTP.Transport}
 	pageOf := func(index uint64) string {
-		return fmt.Sprintf("%s/console/entries/%d", n.Site(demo.Minzheng).URL, index)
+		return fmt.Sprintf("%s/console/entries/%d", n.Site(demodata.Minzheng).URL, index)
 	}
 	page := pageOf(denied.Receipt.Index)
 	open := func(c *http.Client) (string, string) {
@@ -139,7 +140,7 @@ func ledgerPages(t *testing.T, n *network) {
 		t.Errorf("without a session: %s", at)
 	}
 	login := func(c *http.Client) int {
-		resp, err := c.PostForm(n.Site(demo.Minzheng).URL+"/console/login", url.Values{"code": {once}})
+		resp, err := c.PostForm(n.Site(demodata.Minzheng).URL+"/console/login", url.Values{"code": {once}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -162,7 +163,7 @@ func ledgerPages(t *testing.T, n *network) {
 	}
 	var opened []exchange.LedgerRow
 	wait.Until(t, "the officer is on record", func() bool {
-		opened = n.views(t, demo.Minzheng, demo.Minzheng, func(v exchange.Viewing) bool {
+		opened = n.views(t, demodata.Minzheng, demodata.Minzheng, func(v exchange.Viewing) bool {
 			return v.Sight == exchange.ByOfficer && v.By == string(exchange.AuditAdmin) && v.For["entry"] == fmt.Sprint(denied.Receipt.Index)
 		})
 		return len(opened) == 1
@@ -177,7 +178,7 @@ func ledgerPages(t *testing.T, n *network) {
 	if slices.ContainsFunc(strings.Split(string(n.Log.Bytes()), "\n"), func(line string) bool { return strings.Contains(line, once) }) {
 		t.Error("the log holds the login code")
 	}
-	if _, err := n.Clients[demo.Zhujian].Ask(soon(t), client.NewKey(), question(demo.Husband(), "ZJ-PAGES", "")); err != nil {
+	if _, err := n.Clients[demodata.Zhujian].Ask(soon(t), client.NewKey(), question(demo.Husband(), "ZJ-PAGES", "")); err != nil {
 		t.Error(err)
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
@@ -27,16 +28,16 @@ import (
 // accesses. logins/op is a page's time over that of the log-in page.
 func BenchmarkWorkbench(b *testing.B) {
 	c := nodetest.NewCity(b, 60)
-	for _, d := range demo.Departments() {
+	for _, d := range demodata.Departments() {
 		fillCatalogue(b, c, d.Dept, 500)
 	}
 	addRules(b, c, 50)
 	clerkKey := addClerk(b, c)
 	c.Start(b, c.All()[:6]...)
 	c.Ready(b)
-	c.PublishMatters(b, demo.Zhujian)
+	c.PublishMatters(b, demodata.Zhujian)
 	grant := addGrants(b, c, 300)
-	link, err := node.LogIn(b.Context(), c.HTTP, c.Site(demo.Zhujian).URL, clerkKey)
+	link, err := node.LogIn(b.Context(), c.HTTP, c.Site(demodata.Zhujian).URL, clerkKey)
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -67,26 +68,27 @@ func BenchmarkWorkbench(b *testing.B) {
 	draft := clerk(b, "/console/"+newCase, url.Values{"case": {"BENCH-1"}, "applicant-1-name": {demo.WifeName},
 		"applicant-1-number": {demo.Wife().ID}})
 	measure(clerk, "counter", "counter", "new-case", newCase, "case", strings.TrimPrefix(draft, "/console/"))
-	if err := os.Remove(filepath.Join(c.Config(b, demo.Zhujian).Rules, "rule-0.yaml")); err != nil {
+	if err := os.Remove(filepath.Join(c.Config(b, demodata.Zhujian).Rules, "rule-0.yaml")); err != nil {
 		b.Fatal(err)
 	}
 	measure(owner, "rule-change", "approvals/changes/rules")
-	addAccesses(node.SearchIndex(c.Nodes[demo.Zhujian]), 1_000_000)
+	addAccesses(node.SearchIndex(c.Nodes[demodata.Zhujian]), 1_000_000)
 	measure(owner, "busy-today", "", "busy-grants", "grants", "busy-grant", "grants/"+grant, "busy-members", "members")
 }
 
 func addClerk(b *testing.B, c *nodetest.Cluster) *keyring.Keyring {
-	path := filepath.Join(c.NodeDir(demo.Zhujian), "clerk")
+	path := filepath.Join(c.NodeDir(demodata.Zhujian), "clerk")
 	keys, err := keyring.Create(path+".xq", []byte("the clerk's passphrase"), gm.Emmansun())
 	if err != nil {
 		b.Fatal(err)
 	}
-	site := c.Site(demo.Zhujian)
+	site := c.Site(demodata.Zhujian)
 	config := strings.Replace(string(mustRead(b, site.Config)), "\noperators:\n",
 		"\noperators:\n- {id: clerk, role: case_handler, key: clerk}\n", 1)
 	if err := errors.Join(os.WriteFile(path, gm.MarshalPublicPEM(keys.SignPublic()), 0o600),
 		os.WriteFile(site.Config, []byte(config), 0o600),
-		site.SignRoster(nil, node.Standing{Origin: c.Origin, Rules: &node.RuleStanding{}}, time.Now())); err != nil {
+		site.SignRoster(nil, governance.Standing{Origin: c.Origin, Rules: &governance.RuleStanding{}},
+			time.Now())); err != nil {
 		b.Fatal(err)
 	}
 	return keys
@@ -100,7 +102,7 @@ func fillCatalogue(b *testing.B, c *nodetest.Cluster, dept exchange.Dept, n int)
 		b.Fatal(err)
 	}
 	for i := range n - len(items) {
-		item := demo.Catalogue(dept)[0]
+		item := demodata.Catalogue(dept)[0]
 		item.Item, item.Title = exchange.Item(fmt.Sprint("civil/item-", i)), fmt.Sprint(item.Title, i)
 		items = append(items, item)
 	}
@@ -111,7 +113,7 @@ func fillCatalogue(b *testing.B, c *nodetest.Cluster, dept exchange.Dept, n int)
 }
 
 func addRules(b *testing.B, c *nodetest.Cluster, n int) {
-	dir := c.Config(b, demo.Zhujian).Rules
+	dir := c.Config(b, demodata.Zhujian).Rules
 	model, err := os.ReadFile(filepath.Join(dir, "housing-property-record.yaml"))
 	for i := 0; i < n && err == nil; i++ {
 		text := strings.NewReplacer("zhujian-property-01", fmt.Sprint("rule-", i),
@@ -119,7 +121,8 @@ func addRules(b *testing.B, c *nodetest.Cluster, n int) {
 		err = os.WriteFile(filepath.Join(dir, fmt.Sprint("rule-", i, ".yaml")), []byte(text), 0o600)
 	}
 	if err == nil {
-		err = c.Site(demo.Zhujian).SignRules(node.Standing{Origin: c.Origin, Rules: &node.RuleStanding{}}, time.Now())
+		err = c.Site(demodata.Zhujian).SignRules(governance.Standing{Origin: c.Origin,
+			Rules: &governance.RuleStanding{}}, time.Now())
 	}
 	if err != nil {
 		b.Fatal(err)
@@ -128,9 +131,9 @@ func addRules(b *testing.B, c *nodetest.Cluster, n int) {
 
 // addGrants has housing and civil affairs grant each other items in turn, and returns the ID of one that housing got.
 func addGrants(b *testing.B, c *nodetest.Cluster, n int) (id string) {
-	holder, requester := demo.Minzheng, demo.Zhujian
+	holder, requester := demodata.Minzheng, demodata.Zhujian
 	act := func(by exchange.Dept, a governance.ShareAct) {
-		info, err := c.Nodes[by].Share(b.Context(), a)
+		info, err := c.Nodes[by].Publisher().Share(b.Context(), a)
 		if id = info.ID; err != nil {
 			b.Fatal(err)
 		}
@@ -140,7 +143,7 @@ func addGrants(b *testing.B, c *nodetest.Cluster, n int) (id string) {
 		g := governance.CharterGrant{Provider: holder, Requester: requester, Scenario: "资格审核", Basis: "第七条",
 			Item: exchange.Item(fmt.Sprint("civil/item-", (n-1-i)/2)), Purposes: []exchange.Purpose{"social-subsidy"},
 			From: time.Now(), To: time.Now().AddDate(1, 0, 0)}
-		for _, f := range demo.Catalogue(holder)[0].Fields {
+		for _, f := range demodata.Catalogue(holder)[0].Fields {
 			g.Views = append(g.Views, string(f.Name)+":value")
 		}
 		act(requester, governance.ShareAct{Kind: "request", Document: "1", Wanted: &g})
@@ -148,6 +151,6 @@ func addGrants(b *testing.B, c *nodetest.Cluster, n int) (id string) {
 		act(holder, governance.ShareAct{Kind: "agree", Document: "2", Request: id})
 		act(holder, governance.ShareAct{Kind: "provide", Request: id})
 	}
-	c.Sync(b, demo.Zhujian)
+	c.Sync(b, demodata.Zhujian)
 	return id
 }

@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -32,7 +33,7 @@ func checkSchema(t *testing.T, schema string, body []byte) {
 
 // withCurl makes the two calls of the manual.
 func (c counter) withCurl(t *testing.T) {
-	site := c.Site(demo.Zhujian)
+	site := c.Site(demodata.Zhujian)
 	post := func(path, schema, body string) (got api.Case) {
 		checkSchema(t, schema, []byte(body))
 		curl := exec.CommandContext(t.Context(), "curl", "-sS", "--noproxy", "*", "--fail-with-body",
@@ -74,21 +75,21 @@ func sixMaterials(t *testing.T, uploadType string) string {
 // reuseAndRevocation is AT-2 and then AT-5: four materials are fetched, one is reused and one is handed in. The reused
 // one is then revoked while the housing department's node is down.
 func (c counter) reuseAndRevocation(t *testing.T) {
-	c.WriteMatter(t, demo.Zhujian, "public-rental-housing.yaml", sixMaterials(t, "marriage-certificate"))
-	c.SignMatters(t, demo.Zhujian)
-	_, err := admin.PublishMatters().Call(t.Context(), c.Admin(t, demo.Zhujian), admin.None{})
+	c.WriteMatter(t, demodata.Zhujian, "public-rental-housing.yaml", sixMaterials(t, "marriage-certificate"))
+	c.SignMatters(t, demodata.Zhujian)
+	_, err := admin.PublishMatters().Call(t.Context(), c.Admin(t, demodata.Zhujian), admin.None{})
 	if err == nil || !strings.Contains(err.Error(), "civil/marriage") {
 		t.Errorf("publishing a form that asks for a shared material: %v", err)
 	}
-	c.WriteMatter(t, demo.Zhujian, "public-rental-housing.yaml", sixMaterials(t, "only-child-certificate"))
-	c.PublishMatters(t, demo.Zhujian)
+	c.WriteMatter(t, demodata.Zhujian, "public-rental-housing.yaml", sixMaterials(t, "only-child-certificate"))
+	c.PublishMatters(t, demodata.Zhujian)
 
-	labour := c.Clients[demo.Renshe]
+	labour := c.Clients[demodata.Renshe]
 	deposit := must(labour.Deposit(t.Context(), "deposit-1", depositsLease(t, labour, demo.Husband(), depositsScan)))(t)
 	lease := cases.Ref{Party: "applicant", Need: "lease"}
 	draft := must(c.PlanCase(t.Context(), cases.Plan{Matter: demo.StoryMatter, Case: "ZJ-CASE-8",
 		Parties:  []cases.Person{{Role: "applicant", Name: demo.HusbandName, Subject: demo.Husband()}},
-		Deposits: []cases.Deposited{{Ref: lease, Holder: demo.Renshe}}}))(t)
+		Deposits: []cases.Deposited{{Ref: lease, Holder: demodata.Renshe}}}))(t)
 	if len(draft.Bring) != 1 {
 		t.Fatalf("to bring: %+v", draft.Bring)
 	}
@@ -105,13 +106,13 @@ func (c counter) reuseAndRevocation(t *testing.T) {
 		t.Fatalf("%d spared of %v, with the address %+v", got.Spared, count, address)
 	}
 
-	c.Stop(t, demo.Zhujian)
+	c.Stop(t, demodata.Zhujian)
 	wait.For(t, "the deposit is withdrawn", func() error { // the stopped node may have been the leader
 		_, err := labour.WithdrawDeposit(t.Context(), deposit.ID)
 		return err
 	})
 	for range 2 {
-		c.Start(t, demo.Zhujian)
+		c.Start(t, demodata.Zhujian)
 		c.Ready(t)
 		wait.Until(t, "the case is stopped",
 			func() bool { return countEvents(t, c.Client, exchange.EventCaseStopped, got.ID) > 0 })
@@ -121,9 +122,9 @@ func (c counter) reuseAndRevocation(t *testing.T) {
 			fieldOf(t, stopped, "applicant", "address").Value != "" {
 			t.Errorf("%d events; the case is ready, or still shows the address: %+v", n, stopped.Form)
 		}
-		c.Stop(t, demo.Zhujian)
+		c.Stop(t, demodata.Zhujian)
 	}
-	c.Start(t, demo.Zhujian)
+	c.Start(t, demodata.Zhujian)
 	c.Ready(t)
 	again := must(c.UpdateCase(t.Context(), got.ID, cases.Update{Retry: []cases.Ref{lease}}))(t)
 	wantNeed(t, again, "applicant", "lease", cases.MustBring, "no-suitable-deposit")

@@ -8,6 +8,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -22,7 +23,7 @@ func (c counter) passport(t *testing.T) {
 		t.Errorf("there is a sheet, or the person is told to bring only %+v", draft.Bring)
 	}
 	got := must(c.SubmitCase(t.Context(), cases.Application{Plan: draft.ID, Staff: cases.Staff{Operator: handler}}))(t)
-	if got.State != cases.Open || len(accessesIn(t, c.Cluster, demo.Zhujian, got.Case)) > 0 {
+	if got.State != cases.Open || len(accessesIn(t, c.Cluster, demodata.Zhujian, got.Case)) > 0 {
 		t.Errorf("the case is %s, or has made requests", got.State)
 	}
 }
@@ -42,7 +43,7 @@ func (c counter) planForWife(t *testing.T, matter exchange.Matter, number exchan
 }
 
 func (c counter) dutyAndSensitiveLine(t *testing.T) {
-	c.WriteMatter(t, demo.Zhujian,
+	c.WriteMatter(t, demodata.Zhujian,
 		"public-rental-housing.yaml", oneApplicant("000725001000", "zhujian", "housing-eligibility")+`
   - {id: household, title: {zh: 户籍, en: Household}, parties: [applicant], type: household-register, origin: exchange,
      holder: gongan, item: population/household-record, views: {name: value}, basis: statutory_duty,
@@ -54,7 +55,7 @@ func (c counter) dutyAndSensitiveLine(t *testing.T) {
      params: {year: last-year}, basis: consent}
   - {id: homes, title: {zh: 住房, en: Homes}, parties: [applicant], type: property-certificate, origin: declared}
 `)
-	c.PublishMatters(t, demo.Zhujian)
+	c.PublishMatters(t, demodata.Zhujian)
 	got := must(c.SubmitCase(t.Context(), demo.SignOnPaper(c.planForWife(t, demo.StoryMatter, "ZJ-CASE-10"))))(t)
 	wantNeed(t, got, "applicant", "household", cases.Fetched, "")
 	wantNeed(t, got, "applicant", "homes", cases.MustBring, "to-declare")
@@ -63,11 +64,11 @@ func (c counter) dutyAndSensitiveLine(t *testing.T) {
 		t.Fatalf("the case is not ready, or the duty has a line: %+v", got)
 	}
 
-	line := lineOf(t, got.Parties[0], cases.SensitiveLine, demo.Shuiwu, demo.Zhujian)
+	line := lineOf(t, got.Parties[0], cases.SensitiveLine, demodata.Shuiwu, demodata.Zhujian)
 	_, err := c.WithdrawLine(t.Context(), got.ID, cases.Withdrawal{Party: "wife", Line: line.Number, Officer: handler})
 	wantError(t, err, exchange.CodeField, "/party")
 	income := needOf(t, got, "applicant", "income").Exchange
-	restore := c.backUp(t, demo.Zhujian)
+	restore := c.backUp(t, demodata.Zhujian)
 	got = must(c.WithdrawLine(t.Context(), got.ID,
 		cases.Withdrawal{Party: "applicant", Line: line.Number, Officer: handler}))(t)
 	wantNeed(t, got, "applicant", "income", cases.Declined, "withdrawn")
@@ -99,12 +100,12 @@ func (c counter) optionalNeeds(t *testing.T) {
 	const need = `
   - {title: {zh: 婚姻, en: Marriage}, parties: [applicant], type: marriage-certificate, origin: exchange,
      holder: minzheng, item: civil/marriage-history, basis: consent, `
-	c.WriteMatter(t, demo.Zhujian, "public-rental-housing.yaml",
+	c.WriteMatter(t, demodata.Zhujian, "public-rental-housing.yaml",
 		oneApplicant("000725001000", "zhujian", "housing-eligibility")+
 			need+"id: spouse, optional: true, views: {spouse_name: value}}"+
 			need+"id: event, views: {event: value}}"+
 			need+"id: registry, optional: true, views: {registry: value}}\n")
-	c.PublishMatters(t, demo.Zhujian)
+	c.PublishMatters(t, demodata.Zhujian)
 	draft := c.planForWife(t, demo.StoryMatter, "ZJ-CASE-OPTIONAL")
 	sheet := draft.Parties[0].Sheet
 	if len(sheet.Lines) != 3 {
@@ -124,7 +125,7 @@ func (c counter) optionalNeeds(t *testing.T) {
 	wantError(t, err, exchange.CodeField, "/retry/0")
 	got = must(c.WithdrawLine(t.Context(), got.ID, cases.Withdrawal{Party: "applicant", Line: 3, Officer: handler}))(t)
 	wantNeed(t, got, "applicant", "event", cases.Fetched, "")
-	if n := len(accessesIn(t, c.Cluster, demo.Zhujian, got.Case)); n != 2 || !got.Ready {
+	if n := len(accessesIn(t, c.Cluster, demodata.Zhujian, got.Case)); n != 2 || !got.Ready {
 		t.Errorf("%d accesses, ready = %t; want 2 and true", n, got.Ready)
 	}
 	const line = ". 住建向民政查询："
@@ -146,12 +147,12 @@ func (c counter) optionalNeeds(t *testing.T) {
 
 // confirmation uses the housing department's rule for property, under which it first asks the person itself.
 func (c counter) confirmation(t *testing.T) {
-	c.WriteMatter(t, demo.Minzheng, "subsidy.yaml", oneApplicant("000714003000", "minzheng", "social-subsidy")+`
+	c.WriteMatter(t, demodata.Minzheng, "subsidy.yaml", oneApplicant("000714003000", "minzheng", "social-subsidy")+`
   - {id: homes, title: {zh: 住房, en: Homes}, parties: [applicant], type: property-certificate, origin: exchange,
      holder: zhujian, item: housing/property-record, views: {status: value}, basis: consent}
 `)
-	c.PublishMatters(t, demo.Minzheng)
-	civil := counter{c.Cluster, c.Clients[demo.Minzheng]}
+	c.PublishMatters(t, demodata.Minzheng)
+	civil := counter{c.Cluster, c.Clients[demodata.Minzheng]}
 	a := demo.SignOnPaper(civil.planForWife(t, "000714003000", "MZ-CASE-1"))
 	a.Names = confirmName(demo.Wife(), cases.NotCompared, handler, supervisor).Names // she has no record
 	got := must(civil.SubmitCase(t.Context(), a))(t)

@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/policy/matter"
 )
@@ -41,12 +42,12 @@ func BenchmarkCase(b *testing.B) {
 	c := nodetest.New(b)
 	c.Start(b, c.All()...)
 	c.Ready(b)
-	c.PublishMatters(b, demo.Zhujian)
-	system, people := c.Clients[demo.Zhujian], must(demo.People())(b)
+	c.PublishMatters(b, demodata.Zhujian)
+	system, people := c.Clients[demodata.Zhujian], must(demo.People())(b)
 	definition := must(system.Matter(b.Context(), demo.StoryMatter))(b)
 	names := map[exchange.Subject]string{}
-	for _, r := range people.Records(demo.Gongan) {
-		if r.Item == demo.HouseholdRecord {
+	for _, r := range people.Records(demodata.Gongan) {
+		if r.Item == demodata.HouseholdRecord {
 			names[r.Subject] = r.Value("name")
 		}
 	}

@@ -10,18 +10,19 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
 )
 
 // employ publishes the housing department's configured roster with further operators.
-func (c counter) employ(t *testing.T, more ...node.Operator) {
+func (c counter) employ(t *testing.T, more ...host.Operator) {
 	t.Helper()
-	standing := must(c.Nodes[demo.Zhujian].RuleStanding(t.Context()))(t)
-	must(0, c.Site(demo.Zhujian).SignRoster(slices.Concat(c.Config(t, demo.Zhujian).Operators, more), standing,
+	standing := must(c.Nodes[demodata.Zhujian].Publisher().RuleStanding(t.Context()))(t)
+	must(0, c.Site(demodata.Zhujian).SignRoster(slices.Concat(c.Config(t, demodata.Zhujian).Operators, more), standing,
 		c.Now()))(t)
-	must(admin.PublishRoster().Call(t.Context(), c.Admin(t, demo.Zhujian), admin.None{}))(t)
+	must(admin.PublishRoster().Call(t.Context(), c.Admin(t, demodata.Zhujian), admin.None{}))(t)
 	c.Sync(t, c.Running()...)
 }
 
@@ -35,14 +36,15 @@ func (c counter) submitBy(t *testing.T, clerk exchange.Operator, number exchange
 // clerksLeave has one clerk leave, one change roles, and one be suspended, while a holder is down.
 func (c counter) clerksLeave(t *testing.T) {
 	const leaver, mover, suspect = "op-leaver", "op-mover", "op-suspect"
-	clerk := func(id exchange.Operator) node.Operator { return node.Operator{ID: id, Role: "case_handler"} }
+	clerk := func(id exchange.Operator) host.Operator { return host.Operator{ID: id, Role: "case_handler"} }
 	c.employ(t, clerk(leaver), clerk(mover), clerk(suspect))
 	left, suspended := c.submitBy(t, leaver, "ZJ-CASE-85"), c.submitBy(t, suspect, "ZJ-CASE-86")
-	c.Stop(t, demo.Shuiwu)
+	c.Stop(t, demodata.Shuiwu)
 	moved := c.submitBy(t, mover, "ZJ-CASE-87")
-	c.employ(t, node.Operator{ID: mover, Role: "reviewer"}, clerk(suspect))
-	must(c.Nodes[demo.Zhujian].Suspend(t.Context(), admin.Suspension{Operators: []exchange.Operator{suspect}}))(t)
-	c.Start(t, demo.Shuiwu)
+	c.employ(t, host.Operator{ID: mover, Role: "reviewer"}, clerk(suspect))
+	must(c.Nodes[demodata.Zhujian].Publisher().Suspend(t.Context(),
+		admin.Suspension{Operators: []exchange.Operator{suspect}}))(t)
+	c.Start(t, demodata.Shuiwu)
 	c.Ready(t)
 
 	got := must(c.Case(t.Context(), left.ID))(t)
@@ -57,7 +59,7 @@ func (c counter) clerksLeave(t *testing.T) {
 	wantNeed(t, got, "applicant", "income", cases.Waiting, "no-clerk")
 
 	wantNeed(t, must(c.Case(t.Context(), suspended.ID))(t), "applicant", "household", cases.Waiting, "no-clerk")
-	c.employ(t, node.Operator{ID: mover, Role: "reviewer"}) // leaving the roster does not end a suspension
+	c.employ(t, host.Operator{ID: mover, Role: "reviewer"}) // leaving the roster does not end a suspension
 	got = must(c.Case(t.Context(), suspended.ID))(t)
 	wantNeed(t, got, "applicant", "household", cases.Waiting, "no-clerk")
 	_, err := c.Answer(t.Context(), suspended.Needs[0].Exchange)
@@ -74,7 +76,7 @@ func (c counter) clerksLeave(t *testing.T) {
 		}
 		must(c.UpdateCase(t.Context(), old.ID, cases.Update{Operator: handler}))(t)
 		got = must(c.UpdateCase(t.Context(), old.ID, cases.Update{Operator: handler}))(t)
-		if rows := accessesIn(t, c.Cluster, demo.Zhujian, old.Case); !got.Ready || len(rows) != 3 {
+		if rows := accessesIn(t, c.Cluster, demodata.Zhujian, old.Case); !got.Ready || len(rows) != 3 {
 			t.Errorf("after the takeover there are %d accesses: %+v", len(rows), got.Needs)
 		}
 	}
@@ -87,12 +89,12 @@ func (c counter) clerksLeave(t *testing.T) {
 // holderLeaves withdraws the tax office, and then names another holder in the matter.
 func (c counter) holderLeaves(t *testing.T) {
 	delivered := c.submitBy(t, handler, "ZJ-CASE-88")
-	c.Stop(t, demo.Shuiwu)
+	c.Stop(t, demodata.Shuiwu)
 	pending := c.submitBy(t, handler, "ZJ-CASE-89")
-	standing := must(c.Nodes[demo.Zhujian].Standing(t.Context()))(t)
-	withdrawal := ledger.FactChange{Type: ledger.FactMember, Key: string(demo.Shuiwu), Action: ledger.Withdraw}
+	standing := must(c.Nodes[demodata.Zhujian].Cluster().Standing(t.Context()))(t)
+	withdrawal := ledger.FactChange{Type: ledger.FactMember, Key: string(demodata.Shuiwu), Action: ledger.Withdraw}
 	order := must(standing.Order(gm.Emmansun(), openKeyring(t, c.Cluster, "authority"), c.Now(), withdrawal))(t)
-	must(c.Nodes[demo.Zhujian].Submit(t.Context(), order))(t)
+	must(c.Nodes[demodata.Zhujian].Cluster().Submit(t.Context(), order))(t)
 	c.Sync(t, c.Running()...)
 
 	if got := must(c.Case(t.Context(), delivered.ID))(t); !got.Ready || got.Needs[2].Answer == nil {
@@ -104,17 +106,17 @@ func (c counter) holderLeaves(t *testing.T) {
 		t.Errorf("an extension has lost what nobody provides any more: %+v", kept.Needs[2])
 	}
 
-	c.WriteMatter(t, demo.Zhujian, "public-rental-housing.yaml", strings.NewReplacer(
+	c.WriteMatter(t, demodata.Zhujian, "public-rental-housing.yaml", strings.NewReplacer(
 		"type: income-certificate", "type: insurance-record",
 		"holder: shuiwu, item: tax/income-certificate, views: {year: value}",
 		"holder: renshe, item: social/contributions, views: {employer_name: value}, params: {months: last-24-months}",
 	).Replace(threeHolders()))
-	c.PublishMatters(t, demo.Zhujian)
-	if n := must(c.UpdateCase(t.Context(), pending.ID, cases.Update{}))(t).Needs[2]; n.Holder != demo.Shuiwu {
+	c.PublishMatters(t, demodata.Zhujian)
+	if n := must(c.UpdateCase(t.Context(), pending.ID, cases.Update{}))(t).Needs[2]; n.Holder != demodata.Shuiwu {
 		t.Errorf("the need has moved without a signature: %+v", n)
 	}
 	got := must(c.SubmitCase(t.Context(), demo.SignOnPaper(c.planExtension(t, pending.ID))))(t)
-	if !got.Ready || got.Needs[2].Answer.Holder != demo.Renshe {
+	if !got.Ready || got.Needs[2].Answer.Holder != demodata.Renshe {
 		t.Errorf("after the extension: %+v", got.Needs[2])
 	}
 	for _, id := range []string{delivered.ID, pending.ID} {

@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -39,8 +40,8 @@ func (c counter) wantConsent(t *testing.T, id, state string) {
 }
 
 func (c counter) extension(t *testing.T) {
-	c.WriteMatter(t, demo.Zhujian, "public-rental-housing.yaml", threeHolders())
-	c.PublishMatters(t, demo.Zhujian)
+	c.WriteMatter(t, demodata.Zhujian, "public-rental-housing.yaml", threeHolders())
+	c.PublishMatters(t, demodata.Zhujian)
 	end := midnight(c.Now().Add(25 * time.Hour))
 	open := func(number exchange.Case) cases.Case {
 		draft := must(c.PlanCase(t.Context(), cases.Plan{Matter: demo.StoryMatter, Case: number, NotAfter: end,
@@ -64,7 +65,7 @@ func (c counter) extension(t *testing.T) {
 	if !got.Ready || got.Ending || got.ID != late.ID || !got.Expires.After(end.AddDate(0, 0, 28)) {
 		t.Fatalf("after its end, the extended case is %+v", got)
 	}
-	_, body := c.Call(t, demo.Zhujian, http.MethodGet, "/api/v1/cases/"+got.ID, "", nil)
+	_, body := c.Call(t, demodata.Zhujian, http.MethodGet, "/api/v1/cases/"+got.ID, "", nil)
 	checkSchema(t, "CaseReport", body)
 
 	draft := c.planExtension(t, late.ID)
@@ -77,7 +78,7 @@ func (c counter) extension(t *testing.T) {
 func (c counter) extendAfterWithdrawal(t *testing.T, got cases.Case) {
 	id, first := got.ID, got.Parties[0]
 	line := func(of cases.Case, holder exchange.Dept) cases.Line {
-		return lineOf(t, of.Parties[0], cases.MainLine, holder, demo.Zhujian)
+		return lineOf(t, of.Parties[0], cases.MainLine, holder, demodata.Zhujian)
 	}
 	withdraw := func(number int) cases.Case {
 		return must(c.WithdrawLine(t.Context(), id,
@@ -86,7 +87,7 @@ func (c counter) extendAfterWithdrawal(t *testing.T, got cases.Case) {
 	_, err := c.PlanCase(t.Context(), cases.Plan{Extends: id, Case: "ZJ-CASE-82"})
 	wantError(t, err, exchange.CodeField, "/extends")
 	signedBefore := demo.SignOnPaper(c.planExtension(t, id))
-	withdraw(line(got, demo.Minzheng).Number)
+	withdraw(line(got, demodata.Minzheng).Number)
 	_, err = c.SubmitCase(t.Context(), signedBefore)
 	wantError(t, err, exchange.CodeCaseState, "")
 
@@ -103,15 +104,15 @@ func (c counter) extendAfterWithdrawal(t *testing.T, got cases.Case) {
 		wantError(t, err, exchange.CodeField, pointer)
 	}
 	a := demo.SignOnPaper(draft)
-	a.Sheets[0].Agreed = []int{line(draft, demo.Gongan).Number}
+	a.Sheets[0].Agreed = []int{line(draft, demodata.Gongan).Number}
 	must(c.SubmitCase(t.Context(), a))(t)
 	extended := must(c.SubmitCase(t.Context(), a))(t)
 	wantNeed(t, extended, "applicant", "marriage", cases.Declined, "withdrawn")
 	if income := needOf(t, extended, "applicant", "income"); income.Answer == nil || !income.Ends.Equal(got.Ends) ||
-		len(accessesIn(t, c.Cluster, demo.Zhujian, got.Case)) != 4 {
+		len(accessesIn(t, c.Cluster, demodata.Zhujian, got.Case)) != 4 {
 		t.Errorf("want one new access, and the income as it was: %+v", income)
 	}
-	c.wantConsent(t, lineOf(t, first, cases.MainLine, demo.Gongan, demo.Zhujian).Authority, "withdrawn")
+	c.wantConsent(t, lineOf(t, first, cases.MainLine, demodata.Gongan, demodata.Zhujian).Authority, "withdrawn")
 
 	wantReceipt(t, extended, "1. 住建向公安查询：已同意", "2. 住建向民政查询：未同意", "3. 住建向税务查询：已同意")
 	ownEnd := "未续期，有效期至" + got.Expires.In(exchange.Zone()).Format("2006年1月2日")
@@ -122,7 +123,7 @@ func (c counter) extendAfterWithdrawal(t *testing.T, got cases.Case) {
 	lines := extended.Parties[0].Sheet.Lines
 	wantNeed(t, withdraw(lines[len(draft.Parties[0].Sheet.Lines)].Number), "applicant", "income", cases.Declined,
 		"withdrawn")
-	c.wantConsent(t, line(got, demo.Shuiwu).Authority, "withdrawn")
+	c.wantConsent(t, line(got, demodata.Shuiwu).Authority, "withdrawn")
 	if again := must(c.SubmitCase(t.Context(), demo.SignOnPaper(c.planExtension(t, id))))(t); !again.Ready {
 		t.Errorf("after signing for everything again: %+v", again.Needs)
 	}
@@ -156,9 +157,9 @@ func wantReceipt(t *testing.T, c cases.Case, want ...string) {
 
 func (c counter) jointExtension(t *testing.T) {
 	b, first := c.apply(t, "WJ-CASE-30", nil)
-	b.approve(t, demo.Weijian, "certificate")
-	before := b.accept(t, demo.Gongan, "registration")
-	police := counter{c.Cluster, c.Clients[demo.Gongan]}
+	b.approve(t, demodata.Weijian, "certificate")
+	before := b.accept(t, demodata.Gongan, "registration")
+	police := counter{c.Cluster, c.Clients[demodata.Gongan]}
 	_, err := police.PlanCase(t.Context(), cases.Plan{Extends: before.ID})
 	wantError(t, err, exchange.CodeCaseState, "")
 
@@ -171,24 +172,25 @@ func (c counter) jointExtension(t *testing.T) {
 	if !after.Ready || after.Needs[0].Exchange == before.Needs[0].Exchange {
 		t.Errorf("the police has not requested its materials again: %+v", after.Needs)
 	}
-	marriage := lineOf(t, got.Parties[0], cases.MainLine, demo.Minzheng, demo.Gongan)
+	marriage := lineOf(t, got.Parties[0], cases.MainLine, demodata.Minzheng, demodata.Gongan)
 	police.wantConsent(t, marriage.Authority, "active")
-	police.wantConsent(t, lineOf(t, first.Parties[0], cases.MainLine, demo.Minzheng, demo.Gongan).Authority,
+	police.wantConsent(t, lineOf(t, first.Parties[0], cases.MainLine, demodata.Minzheng, demodata.Gongan).Authority,
 		"withdrawn")
 
-	b.approve(t, demo.Gongan, "registration")
-	if later := b.accept(t, demo.Renshe, "insurance"); !later.Ready {
+	b.approve(t, demodata.Gongan, "registration")
+	if later := b.accept(t, demodata.Renshe, "insurance"); !later.Ready {
 		t.Errorf("a step that starts after the extension: %+v", later.Needs)
 	}
-	referral := lineOf(t, got.Parties[0], cases.ReferralLine, demo.Weijian, demo.Shuiwu)
+	referral := lineOf(t, got.Parties[0], cases.ReferralLine, demodata.Weijian, demodata.Shuiwu)
 	must(c.WithdrawLine(t.Context(), b.id,
 		cases.Withdrawal{Party: "mother", Line: referral.Number, Officer: handler}))(t)
-	counter{c.Cluster, c.Clients[demo.Shuiwu]}.wantConsent(t,
-		lineOf(t, got.Parties[1], cases.MainLine, demo.Weijian, demo.Shuiwu).Authority, "withdrawn")
+	counter{c.Cluster, c.Clients[demodata.Shuiwu]}.wantConsent(t,
+		lineOf(t, got.Parties[1], cases.MainLine, demodata.Weijian, demodata.Shuiwu).Authority, "withdrawn")
 
 	must(police.Withdraw(t.Context(), marriage.Authority, handler, "requested"))(t)
-	again := subjectsConsent(exchange.Question{Holder: demo.Minzheng, Item: demo.MarriageRecord, Subject: demo.Wife(),
-		Views: []exchange.View{{Field: "marital_status", Mode: exchange.Value}}, Matter: demo.BirthMatter,
+	again := subjectsConsent(exchange.Question{Holder: demodata.Minzheng, Item: demodata.MarriageRecord,
+		Subject: demo.Wife(),
+		Views:   []exchange.View{{Field: "marital_status", Mode: exchange.Value}}, Matter: demo.BirthMatter,
 		Purpose: "birth-registration", Case: "GA-30"})
 	again.Evidence = []string{first.Parties[0].Sheet.Root} // the scan that the extension has replaced
 	_, err = police.Register(t.Context(), client.NewKey(), again)

@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 func wantName(t *testing.T, c cases.Case, want cases.NameState) {
@@ -59,11 +60,11 @@ func (c counter) wrongName(t *testing.T) {
 	if d := must(c.CaseProgress(t.Context(), stranger))(t).Decision; d != nil {
 		t.Errorf("the number's owner sees %+v", d)
 	}
-	rows := accessesIn(t, c.Cluster, demo.Zhujian, got.Case)
+	rows := accessesIn(t, c.Cluster, demodata.Zhujian, got.Case)
 	if len(rows) != 2 || rows[0].Outcome != exchange.Refused || rows[1].Outcome != exchange.Refused {
 		t.Errorf("want only two denials, got %+v", rows)
 	}
-	marriage := lineOf(t, got.Parties[0], cases.MainLine, demo.Minzheng, demo.Zhujian)
+	marriage := lineOf(t, got.Parties[0], cases.MainLine, demodata.Minzheng, demodata.Zhujian)
 	if _, err := c.Authority(t.Context(), marriage.Authority); !exchange.Is(err, exchange.NotFound) {
 		t.Errorf("a consent was registered under the stranger's number: %v", err)
 	}
@@ -79,7 +80,8 @@ func (c counter) rareCharacter(t *testing.T) {
 	must(c.UpdateCase(t.Context(), got.ID, confirmation))(t)
 	got = must(c.UpdateCase(t.Context(), got.ID, confirmation))(t)
 	wantName(t, got, cases.NameConfirmed)
-	if !got.Ready || got.Parties[0].Sheet.EvidenceReused || len(accessesIn(t, c.Cluster, demo.Zhujian, got.Case)) != 3 {
+	if !got.Ready || got.Parties[0].Sheet.EvidenceReused ||
+		len(accessesIn(t, c.Cluster, demodata.Zhujian, got.Case)) != 3 {
 		t.Errorf("after confirming twice: %+v", got)
 	}
 	rows, _, err := c.Search(t.Context(), exchange.LedgerQuery{Kind: "view", Operator: supervisor})
@@ -109,7 +111,7 @@ func (c counter) scanOfWaitingCase(t *testing.T) {
 		return must(c.SubmitCase(t.Context(), a))(t)
 	}
 	first, second := submit("ZJ-CASE-61"), submit("ZJ-CASE-62")
-	income := lineOf(t, first.Parties[0], cases.MainLine, demo.Shuiwu, demo.Zhujian)
+	income := lineOf(t, first.Parties[0], cases.MainLine, demodata.Shuiwu, demodata.Zhujian)
 	must(c.WithdrawLine(t.Context(), first.ID,
 		cases.Withdrawal{Party: "applicant", Line: income.Number, Officer: handler}))(t)
 	confirmation := confirmName(demo.Husband(), cases.NotCompared, handler, supervisor)
@@ -119,7 +121,7 @@ func (c counter) scanOfWaitingCase(t *testing.T) {
 	for _, need := range []string{"marriage", "income"} {
 		wantNeed(t, second, "applicant", need, cases.MustBring, "withdrawn")
 	}
-	if rows := accessesIn(t, c.Cluster, demo.Zhujian, second.Case); len(rows) > 0 {
+	if rows := accessesIn(t, c.Cluster, demodata.Zhujian, second.Case); len(rows) > 0 {
 		t.Errorf("data was fetched on a withdrawn scan: %+v", rows)
 	}
 	must(c.CloseCase(t.Context(), second.ID, handler))(t)
@@ -136,8 +138,8 @@ func (c counter) replacedScan(t *testing.T) {
 	extension := must(c.PlanCase(t.Context(), cases.Plan{Extends: got.ID}))(t)
 	got = must(c.SubmitCase(t.Context(), demo.SignOnPaper(extension)))(t)
 	must(submit("ZJ-CASE-65"))(t) // an extension is no withdrawal
-	marriage := lineOf(t, got.Parties[0], cases.MainLine, demo.Minzheng, demo.Zhujian)
-	must(c.Clients[demo.Minzheng].Withdraw(t.Context(), marriage.Authority, handler, "requested"))(t)
+	marriage := lineOf(t, got.Parties[0], cases.MainLine, demodata.Minzheng, demodata.Zhujian)
+	must(c.Clients[demodata.Minzheng].Withdraw(t.Context(), marriage.Authority, handler, "requested"))(t)
 	_, err := submit("ZJ-CASE-66")
 	wantError(t, err, exchange.CodeField, "/sheets/0/evidence")
 }
@@ -152,7 +154,8 @@ func (c counter) sharedLogin(t *testing.T) {
 		a.Sheets[i].Channel = "authenticated"
 		a.Sheets[i].Officers = nil
 		a.Sheets[i].Evidence = proof
-		a.Sheets[i].Agreed = []int{lineOf(t, draft.Parties[i], cases.MainLine, demo.Minzheng, demo.Zhujian).Number}
+		a.Sheets[i].Agreed = []int{lineOf(t, draft.Parties[i], cases.MainLine, demodata.Minzheng,
+			demodata.Zhujian).Number}
 	}
 	got := must(c.SubmitCase(t.Context(), a))(t)
 	c.wantNothingShown(t, got)
@@ -165,12 +168,12 @@ func (c counter) sharedLogin(t *testing.T) {
 func (c counter) rejectLater(t *testing.T) (got cases.Case, reject func()) {
 	a := c.underName(t, "ZJ-CASE-68", "张三", "contributions", "income")
 	draft := must(c.Case(t.Context(), a.Plan))(t)
-	untick(&a.Sheets[0], lineOf(t, draft.Parties[0], cases.MainLine, demo.Gongan, demo.Zhujian))
+	untick(&a.Sheets[0], lineOf(t, draft.Parties[0], cases.MainLine, demodata.Gongan, demodata.Zhujian))
 	a.Names = confirmName(demo.Husband(), cases.NotCompared, handler, supervisor).Names
 	got = must(c.SubmitCase(t.Context(), a))(t)
 	wantNeed(t, got, "applicant", "marriage", cases.Fetched, "")
-	q := exchange.Question{Holder: demo.Renshe, Item: demo.InsuranceRecord, Subject: demo.Husband(),
-		Views: []exchange.View{{Field: "status", Mode: exchange.Value}}, Purpose: demo.StoryPurpose,
+	q := exchange.Question{Holder: demodata.Renshe, Item: demodata.InsuranceRecord, Subject: demo.Husband(),
+		Views: []exchange.View{{Field: "status", Mode: exchange.Value}}, Purpose: demodata.StoryPurpose,
 		Matter: got.Matter, Case: got.Case, Operator: handler}
 	form := subjectsConsent(q)
 	form.Periodic = true
@@ -185,7 +188,8 @@ func (c counter) rejectLater(t *testing.T) (got cases.Case, reject func()) {
 		extension := must(c.PlanCase(t.Context(), cases.Plan{Extends: got.ID}))(t)
 		a := demo.SignOnPaper(extension)
 		a.Names = nil
-		a.Sheets[0].Agreed = []int{lineOf(t, extension.Parties[0], cases.MainLine, demo.Gongan, demo.Zhujian).Number}
+		a.Sheets[0].Agreed = []int{lineOf(t, extension.Parties[0], cases.MainLine, demodata.Gongan,
+			demodata.Zhujian).Number}
 		wantName(t, must(c.SubmitCase(t.Context(), a))(t), cases.NameDiffers)
 		if now := must(c.Watch(t.Context(), watch.ID))(t); now.State != exchange.WatchCancelled {
 			t.Errorf("the watch on the stranger is %s", now.State)
@@ -225,10 +229,10 @@ const householdNeed = `
      holder: gongan, item: population/household-record, basis: consent, `
 
 func (c counter) nameQuota(t *testing.T) {
-	c.WriteMatter(t, demo.Zhujian, "public-rental-housing.yaml",
+	c.WriteMatter(t, demodata.Zhujian, "public-rental-housing.yaml",
 		oneApplicant("000725001000", "zhujian", "housing-eligibility")+householdNeed+
 			`must_exist: true, views: {birth_date: {predicate: ["age>=18"]}}}`)
-	c.PublishMatters(t, demo.Zhujian)
+	c.PublishMatters(t, demodata.Zhujian)
 	submit := func(n int, name string) cases.Case {
 		return c.submitFor(t, demo.StoryMatter, fmt.Sprint("ZJ-CASE-", 40+n), name, demo.Elder())
 	}
@@ -256,7 +260,7 @@ func (c counter) nameQuota(t *testing.T) {
 
 // jointName has another department's step start at once, while the lead's only check belongs to a later step.
 func (c counter) jointName(t *testing.T) {
-	c.WriteMatter(t, demo.Renshe, "retirement.yaml",
+	c.WriteMatter(t, demodata.Renshe, "retirement.yaml",
 		oneApplicant(string(demo.RetirementMatter), "renshe", "retirement")+householdNeed+
 			`views: {name: value}, step: last}
   - {id: insurance, title: {zh: 参保, en: Insurance}, parties: [applicant], type: insurance-record, origin: exchange,
@@ -265,19 +269,20 @@ steps:
   - {id: fund, title: {zh: 提取, en: Fund}, department: zhujian, working_days: 3}
   - {id: last, title: {zh: 核定, en: Pension}, department: renshe, working_days: 3, after: [fund]}
 `)
-	c.PublishMatters(t, demo.Renshe)
-	lead := counter{c.Cluster, c.Clients[demo.Renshe]}
+	c.PublishMatters(t, demodata.Renshe)
+	lead := counter{c.Cluster, c.Clients[demodata.Renshe]}
 	got := lead.submitFor(t, demo.RetirementMatter, "RS-CASE-1", "张三", demo.Husband())
 	wantName(t, got, cases.NameDiffers)
 	joint := birth{lead, got.ID, got.Case}
-	referral := joint.accept(t, demo.Zhujian, "fund")
+	referral := joint.accept(t, demodata.Zhujian, "fund")
 	wantName(t, referral, cases.NameDiffers)
 	wantNeed(t, referral, "applicant", "insurance", cases.Waiting, "name-check")
-	_, err := joint.report(t, demo.Zhujian, cases.Report{Step: "fund", State: cases.Decided, Result: cases.Approved})
+	_, err := joint.report(t, demodata.Zhujian, cases.Report{Step: "fund", State: cases.Decided,
+		Result: cases.Approved})
 	wantError(t, err, exchange.CodeCaseState, "")
 
 	must(lead.UpdateCase(t.Context(), got.ID, confirmName(demo.Husband(), cases.ChangedName, handler, supervisor)))(t)
-	other := counter{c.Cluster, c.Clients[demo.Zhujian]}
+	other := counter{c.Cluster, c.Clients[demodata.Zhujian]}
 	referral = other.await(t, referral.ID, "the confirmation arrives", func(c cases.Case) bool { return c.Ready })
 	wantName(t, referral, cases.NameConfirmed)
 	must(lead.CloseCase(t.Context(), got.ID, handler))(t)
@@ -286,7 +291,7 @@ steps:
 // lateMismatch replaces a denied optional check with paper and a confirmation, so that a material arrives before the
 // name fails.
 func (c counter) lateMismatch(t *testing.T) {
-	c.WriteMatter(t, demo.Zhujian, "public-rental-housing.yaml",
+	c.WriteMatter(t, demodata.Zhujian, "public-rental-housing.yaml",
 		oneApplicant("000725001000", "zhujian", "housing-eligibility")+
 			householdNeed+"views: {name: value}, optional: true, step: first}"+
 			strings.Replace(householdNeed, "household", "again", 1)+`views: {name: value}, step: last}
@@ -297,7 +302,7 @@ steps:
   - {id: first, title: {zh: 初审, en: First}, department: zhujian, working_days: 3}
   - {id: last, title: {zh: 复审, en: Last}, department: zhujian, working_days: 3, after: [first]}
 `)
-	c.PublishMatters(t, demo.Zhujian)
+	c.PublishMatters(t, demodata.Zhujian)
 	a := demo.SignOnPaper(must(c.PlanCase(t.Context(), cases.Plan{Matter: demo.StoryMatter, Case: "ZJ-CASE-73",
 		Parties: []cases.Person{{Role: "applicant", Name: "张三", Subject: demo.Husband()}}}))(t))
 	a.Operator = "op-0502" // a reviewer, whom no rule lets ask
@@ -327,7 +332,7 @@ steps:
 	_, err = c.ResponseCertificate(t.Context(), fetched, "en")
 	wantError(t, err, exchange.CodeCaseState, "")
 	for _, path := range []string{"/receipt", "/files/scan.1", "/files/scan.1/readable"} {
-		status, body := c.Call(t, demo.Zhujian, "GET", "/api/v1/exchanges/"+fetched+path, "", nil)
+		status, body := c.Call(t, demodata.Zhujian, "GET", "/api/v1/exchanges/"+fetched+path, "", nil)
 		if !bytes.Contains(body, []byte(exchange.CodeCaseState)) {
 			t.Errorf("%s: status %d: %s", path, status, body)
 		}
@@ -339,7 +344,7 @@ steps:
 }
 
 func (c counter) mismatchElsewhere(t *testing.T) {
-	c.WriteMatter(t, demo.Weijian, "birth.yaml",
+	c.WriteMatter(t, demodata.Weijian, "birth.yaml",
 		oneApplicant(string(demo.BirthMatter), "weijian", "birth-registration")+`
   - {id: marriage, title: {zh: 婚姻, en: Marriage}, parties: [applicant], type: marriage-certificate, origin: exchange,
      holder: minzheng, item: civil/marriage-record, views: {marital_status: value}, basis: consent, step: register}
@@ -347,30 +352,30 @@ steps:
   - {id: own, title: {zh: 初审, en: Review}, department: weijian, working_days: 3}
   - {id: register, title: {zh: 登记, en: Register}, department: gongan, working_days: 3}
 `)
-	c.PublishMatters(t, demo.Weijian)
+	c.PublishMatters(t, demodata.Weijian)
 	got := c.submitFor(t, demo.BirthMatter, "WJ-CASE-20", "张三", demo.Wife())
 	wantName(t, got, cases.NameConfirmed) // in advance, which must not keep the other department from comparing it
-	restore := c.backUp(t, demo.Weijian)
-	referral := birth{c, got.ID, got.Case}.accept(t, demo.Gongan, "register")
+	restore := c.backUp(t, demodata.Weijian)
+	referral := birth{c, got.ID, got.Case}.accept(t, demodata.Gongan, "register")
 	wantName(t, must(c.Case(t.Context(), got.ID))(t), cases.NameDiffers)
 	restore()
 	wantName(t, must(c.Case(t.Context(), got.ID))(t), cases.NameDiffers)
 	must(c.UpdateCase(t.Context(), got.ID, confirmName(demo.Wife(), cases.ChangedName, handler, supervisor)))(t)
-	other := counter{c.Cluster, c.Clients[demo.Gongan]}
+	other := counter{c.Cluster, c.Clients[demodata.Gongan]}
 	other.await(t, referral.ID, "the confirmation arrives", func(c cases.Case) bool { return c.Ready })
 
 	unconfirmed := demo.SignOnPaper(c.planForWife(t, demo.BirthMatter, "WJ-CASE-21"))
 	unconfirmed.Names = nil
 	got = must(c.SubmitCase(t.Context(), unconfirmed))(t)
 	wantName(t, got, cases.NameUnchecked)
-	referral = birth{c, got.ID, got.Case}.accept(t, demo.Gongan, "register")
+	referral = birth{c, got.ID, got.Case}.accept(t, demodata.Gongan, "register")
 	wantNeed(t, referral, "applicant", "marriage", cases.Fetched, "")
 	wantName(t, must(c.Case(t.Context(), got.ID))(t), cases.NameMatched)
 }
 
 // mismatchAtLead has another department lose the lead's mismatch in a restore, while the lead cannot repeat it.
 func (c counter) mismatchAtLead(t *testing.T) {
-	c.WriteMatter(t, demo.Renshe, "retirement.yaml",
+	c.WriteMatter(t, demodata.Renshe, "retirement.yaml",
 		oneApplicant(string(demo.RetirementMatter), "renshe", "retirement")+householdNeed+
 			`views: {name: value}, step: own}
   - {id: marriage, title: {zh: 婚姻, en: Marriage}, parties: [applicant], type: marriage-certificate, origin: exchange,
@@ -379,15 +384,15 @@ steps:
   - {id: own, title: {zh: 核定, en: Pension}, department: renshe, working_days: 3}
   - {id: fund, title: {zh: 提取, en: Fund}, department: zhujian, working_days: 3, purpose: housing-eligibility}
 `)
-	c.PublishMatters(t, demo.Renshe)
-	lead, other := counter{c.Cluster, c.Clients[demo.Renshe]}, counter{c.Cluster, c.Clients[demo.Zhujian]}
+	c.PublishMatters(t, demodata.Renshe)
+	lead, other := counter{c.Cluster, c.Clients[demodata.Renshe]}, counter{c.Cluster, c.Clients[demodata.Zhujian]}
 	draft := must(lead.PlanCase(t.Context(), cases.Plan{Matter: demo.RetirementMatter, Case: "RS-CASE-3",
 		Parties: []cases.Person{{Role: "applicant", Name: "张三", Subject: demo.Husband()}}}))(t)
 	a := demo.SignOnPaper(draft)
-	untick(&a.Sheets[0], lineOf(t, draft.Parties[0], cases.MainLine, demo.Gongan, demo.Renshe))
+	untick(&a.Sheets[0], lineOf(t, draft.Parties[0], cases.MainLine, demodata.Gongan, demodata.Renshe))
 	a.Names = confirmName(demo.Husband(), cases.NotCompared, handler, supervisor).Names
 	got := must(lead.SubmitCase(t.Context(), a))(t)
-	referral := birth{lead, got.ID, got.Case}.accept(t, demo.Zhujian, "fund")
+	referral := birth{lead, got.ID, got.Case}.accept(t, demodata.Zhujian, "fund")
 	wantName(t, referral, cases.NameConfirmed)
 	awaitName := func(want cases.NameState) {
 		other.await(t, referral.ID, "the lead's result arrives", func(c cases.Case) bool {
@@ -395,15 +400,15 @@ steps:
 		})
 	}
 
-	restore := c.backUp(t, demo.Zhujian)
+	restore := c.backUp(t, demodata.Zhujian)
 	extension := demo.SignOnPaper(lead.planExtension(t, got.ID))
 	wantName(t, must(lead.SubmitCase(t.Context(), extension))(t), cases.NameDiffers)
 	awaitName(cases.NameDiffers)
-	c.Stop(t, demo.Renshe)
+	c.Stop(t, demodata.Renshe)
 	restore()
 	wantName(t, must(other.Case(t.Context(), referral.ID))(t), cases.NameDiffers)
 
-	c.Start(t, demo.Renshe)
+	c.Start(t, demodata.Renshe)
 	c.Ready(t)
 	must(lead.UpdateCase(t.Context(), got.ID, confirmName(demo.Husband(), cases.ChangedName, handler, supervisor)))(t)
 	awaitName(cases.NameConfirmed)
@@ -411,31 +416,32 @@ steps:
 
 // uncheckedJoint has no department that can compare the name.
 func (c counter) uncheckedJoint(t *testing.T) {
-	c.WriteMatter(t, demo.Renshe, "retirement.yaml",
+	c.WriteMatter(t, demodata.Renshe, "retirement.yaml",
 		oneApplicant(string(demo.RetirementMatter), "renshe", "retirement")+`
   - {id: marriage, title: {zh: 婚姻, en: Marriage}, parties: [applicant], type: marriage-certificate, origin: exchange,
      holder: minzheng, item: civil/marriage-history, views: {spouse_name: value}, basis: consent, step: fund}
 steps:
   - {id: fund, title: {zh: 提取, en: Fund}, department: zhujian, working_days: 3, purpose: housing-eligibility}
 `)
-	c.PublishMatters(t, demo.Renshe)
-	lead, other := counter{c.Cluster, c.Clients[demo.Renshe]}, counter{c.Cluster, c.Clients[demo.Zhujian]}
+	c.PublishMatters(t, demodata.Renshe)
+	lead, other := counter{c.Cluster, c.Clients[demodata.Renshe]}, counter{c.Cluster, c.Clients[demodata.Zhujian]}
 	a := demo.SignOnPaper(lead.planForWife(t, demo.RetirementMatter, "RS-CASE-2"))
 	names := a.Names
 	a.Names = nil
 	got := must(lead.SubmitCase(t.Context(), a))(t)
 	joint := birth{lead, got.ID, got.Case}
-	referral := joint.accept(t, demo.Zhujian, "fund")
+	referral := joint.accept(t, demodata.Zhujian, "fund")
 	wantName(t, referral, cases.NameUnchecked)
 	wantNeed(t, referral, "applicant", "marriage", cases.Waiting, "name-check")
-	_, err := joint.report(t, demo.Zhujian, cases.Report{Step: "fund", State: cases.Decided, Result: cases.Approved})
+	_, err := joint.report(t, demodata.Zhujian, cases.Report{Step: "fund", State: cases.Decided,
+		Result: cases.Approved})
 	wantError(t, err, exchange.CodeCaseState, "")
 
 	must(lead.UpdateCase(t.Context(), got.ID, cases.Update{Names: names}))(t)
 	other.awaitStatus(t, referral.ID, "applicant", "marriage", cases.Denied) // no rule names this matter
 	paper := cases.Update{Materials: []cases.Material{{Ref: referral.Needs[0].Ref}}}
 	must(other.UpdateCase(t.Context(), referral.ID, paper))(t)
-	joint.approve(t, demo.Zhujian, "fund")
+	joint.approve(t, demodata.Zhujian, "fund")
 	must(lead.DecideCase(t.Context(), got.ID, cases.Closing{Operator: handler, Result: cases.Approved}))(t)
 }
 
@@ -460,11 +466,11 @@ func (c counter) wantNothingShown(t *testing.T, got cases.Case) {
 func (c counter) wantNoWayAround(t *testing.T, got cases.Case) {
 	t.Helper()
 	p := got.Parties[0]
-	_, err := c.Ask(t.Context(), client.NewKey(), exchange.Question{Holder: demo.Minzheng,
+	_, err := c.Ask(t.Context(), client.NewKey(), exchange.Question{Holder: demodata.Minzheng,
 		Item: "civil/marriage-history", Subject: p.Subject,
 		Views:   []exchange.View{{Field: "spouse_name", Mode: exchange.Value}},
 		Purpose: "housing-eligibility", Matter: got.Matter, Case: got.Case, Operator: handler,
-		Authority: lineOf(t, p, cases.MainLine, demo.Minzheng, demo.Zhujian).Authority})
+		Authority: lineOf(t, p, cases.MainLine, demodata.Minzheng, demodata.Zhujian).Authority})
 	wantError(t, err, exchange.CodeCaseState, "")
 }
 
@@ -475,7 +481,7 @@ func (c counter) mistypedNumber(t *testing.T) {
 		onPaper("contributions", "income")(p)
 	})
 	a := demo.SignOnPaper(draft)
-	untick(&a.Sheets[0], lineOf(t, draft.Parties[0], cases.MainLine, demo.Gongan, demo.Zhujian))
+	untick(&a.Sheets[0], lineOf(t, draft.Parties[0], cases.MainLine, demodata.Gongan, demodata.Zhujian))
 	byDocument := confirmName(demo.Wife(), cases.NotCompared, handler, supervisor)
 	early := a
 	early.Names = byDocument.Names
@@ -493,7 +499,7 @@ func (c counter) mistypedNumber(t *testing.T) {
 		wantError(t, err, exchange.CodeField, pointer)
 	}
 	c.wantNoWayAround(t, got)
-	q := exchange.Question{Holder: demo.Minzheng, Item: "civil/marriage-history", Subject: demo.Husband(),
+	q := exchange.Question{Holder: demodata.Minzheng, Item: "civil/marriage-history", Subject: demo.Husband(),
 		Views: []exchange.View{{Field: "spouse_name", Mode: exchange.Value}}, Purpose: "housing-eligibility",
 		Matter: got.Matter, Case: got.Case, Operator: handler}
 	q.Authority = must(c.Register(t.Context(), client.NewKey(), subjectsConsent(q)))(t).ID
@@ -503,12 +509,12 @@ func (c counter) mistypedNumber(t *testing.T) {
 	extension := must(c.PlanCase(t.Context(), cases.Plan{Extends: got.ID}))(t)
 	a = demo.SignOnPaper(extension)
 	a.Names = nil
-	untick(&a.Sheets[0], lineOf(t, extension.Parties[0], cases.MainLine, demo.Gongan, demo.Zhujian))
+	untick(&a.Sheets[0], lineOf(t, extension.Parties[0], cases.MainLine, demodata.Gongan, demodata.Zhujian))
 	c.wantNothingShown(t, must(c.SubmitCase(t.Context(), a))(t))
 
 	must(c.DecideCase(t.Context(), got.ID, cases.Closing{Operator: handler, Result: cases.Rejected, Reason: "no"}))(t)
 	stranger := must(c.CaseProgress(t.Context(), cases.Lookup{Case: got.Case, Subject: demo.Husband()}))(t)
-	if n := len(accessesIn(t, c.Cluster, demo.Zhujian, got.Case)); n > 0 || stranger.Decision != nil {
+	if n := len(accessesIn(t, c.Cluster, demodata.Zhujian, got.Case)); n > 0 || stranger.Decision != nil {
 		t.Errorf("%d accesses; the number's owner sees %+v", n, stranger.Decision)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/heirtest"
 )
 
@@ -18,9 +19,10 @@ func proof() []string { return []string{strings.Repeat("c7", 32)} }
 
 func (c counter) block(t *testing.T, subject, actor exchange.Subject) {
 	t.Helper()
-	must(c.Clients[demo.Weijian].Block(t.Context(), client.NewKey(), exchange.BlockForm{Reason: exchange.BlockCustody,
-		Subject: []exchange.Subject{subject}, Actor: []exchange.Subject{actor}, Document: proof()[0],
-		Officer: handler}))(t)
+	must(c.Clients[demodata.Weijian].Block(t.Context(), client.NewKey(),
+		exchange.BlockForm{Reason: exchange.BlockCustody,
+			Subject: []exchange.Subject{subject}, Actor: []exchange.Subject{actor}, Document: proof()[0],
+			Officer: handler}))(t)
 }
 
 func (c counter) awaitStatus(t *testing.T, id, party, need string, want cases.Status) cases.Case {
@@ -29,22 +31,22 @@ func (c counter) awaitStatus(t *testing.T, id, party, need string, want cases.St
 }
 
 func (c counter) blockedOnTheWay(t *testing.T) {
-	c.Stop(t, demo.Shuiwu)
+	c.Stop(t, demodata.Shuiwu)
 	b, _ := c.apply(t, "WJ-CASE-BLOCKED", func(_ cases.Case, a *cases.Application) {
 		a.Sheets[1].Guardian.Subject = demo.Elder()
 	})
 	c.block(t, demo.Newborn(), demo.Elder())
-	c.Start(t, demo.Shuiwu)
+	c.Start(t, demodata.Shuiwu)
 	c.Ready(t)
 	c.await(t, b.id, "the referral arrives", func(c cases.Case) bool { return !stepOf(c, "deduction").Undelivered })
-	tax := must(c.Clients[demo.Shuiwu].Case(t.Context(), b.at(t, demo.Shuiwu)))(t)
+	tax := must(c.Clients[demodata.Shuiwu].Case(t.Context(), b.at(t, demodata.Shuiwu)))(t)
 	wantNeed(t, tax, "child", tax.Needs[0].Need, cases.MustBring, string(exchange.DenyRelationship))
 	must(c.CloseCase(t.Context(), b.id, handler))(t)
 }
 
 func (c counter) registeredSigner(t *testing.T) {
 	ctx := t.Context()
-	c.WriteMatter(t, demo.Zhujian, heirtest.File, oneApplicant("000725001000", "zhujian", "housing-eligibility")+`
+	c.WriteMatter(t, demodata.Zhujian, heirtest.File, oneApplicant("000725001000", "zhujian", "housing-eligibility")+`
   - {id: early, title: {zh: 户籍, en: Household}, parties: [applicant], type: household-register, origin: exchange,
      holder: gongan, item: population/household-record, views: {name: value}, basis: consent, step: first}
   - {id: later, title: {zh: 户籍, en: Household}, parties: [applicant], type: household-register, origin: exchange,
@@ -53,7 +55,7 @@ steps:
   - {id: first, title: {zh: 初审, en: First}, department: zhujian, working_days: 2}
   - {id: second, title: {zh: 复审, en: Second}, department: zhujian, working_days: 2, after: [first]}
 `)
-	c.PublishMatters(t, demo.Zhujian)
+	c.PublishMatters(t, demodata.Zhujian)
 	signed := func(number exchange.Case, who exchange.Subject) cases.Application {
 		a := demo.SignOnPaper(must(c.PlanCase(ctx, cases.Plan{Matter: demo.StoryMatter, Case: number,
 			Parties: []cases.Person{{Role: "applicant", Name: demo.ChildName, Subject: who}}}))(t))
@@ -73,7 +75,7 @@ steps:
 	a.Supervisor = supervisor
 	must(c.SubmitCase(ctx, a))(t)
 	must(c.SubmitCase(ctx, a))(t)
-	c.Sync(t, demo.Zhujian)
+	c.Sync(t, demodata.Zhujian)
 	rows, _, err := c.Search(ctx, exchange.LedgerQuery{Kind: "access", Item: "health/birth-certificate"})
 	if len(must(rows, err)(t)) != 2 {
 		t.Errorf("%d requests to the register for two sheets", len(rows))
@@ -97,8 +99,8 @@ steps:
 	must(c.SubmitCase(ctx, onPaper))(t)
 	c.awaitStatus(t, onPaper.Plan, "applicant", "early", cases.Fetched)
 
-	c.Stop(t, demo.Weijian)
-	status, reply := c.Call(t, demo.Zhujian, http.MethodPost, "/api/v1/cases", "", fmt.Appendf(nil,
+	c.Stop(t, demodata.Weijian)
+	status, reply := c.Call(t, demodata.Zhujian, http.MethodPost, "/api/v1/cases", "", fmt.Appendf(nil,
 		`{"plan": %q, "operator": "op-0417", "sheets": [{"party": "applicant", "root": %q, "agreed": [1],
 		"channel": "window", "evidence": %q, "officers": ["op-0417", "op-0502"],
 		"guardian": {"subject": {"kind": "person", "id": %q}}}]}`,
@@ -108,7 +110,7 @@ steps:
 	}
 	got := must(c.ReportStep(ctx, a.Plan, cases.Report{Step: "second", State: cases.Accepted, Staff: a.Staff}))(t)
 	wantNeed(t, got, "applicant", "later", cases.Waiting, "register-unavailable")
-	c.Start(t, demo.Weijian)
+	c.Start(t, demodata.Weijian)
 	c.Ready(t)
 	got = c.awaitStatus(t, a.Plan, "applicant", "later", cases.Denied)
 	wantNeed(t, got, "applicant", "later", cases.Denied, string(exchange.DenyRelationship))
@@ -126,7 +128,7 @@ func withHeir(draft cases.Case) cases.Application {
 // verifyKinship has the police reply about the one application that waits, and returns its legal basis.
 func (c counter) verifyKinship(t *testing.T, given bool) string {
 	t.Helper()
-	police := c.Clients[demo.Gongan]
+	police := c.Clients[demodata.Gongan]
 	list, _, err := police.Inquiries(t.Context(), exchange.Page{})
 	list = slices.DeleteFunc(must(list, err)(t), func(q exchange.Inquiry) bool { return q.Assurance != "D" })
 	if len(list) != 1 || *list[0].Deputy != demo.Husband() {
@@ -156,7 +158,7 @@ func (c counter) badHeirs(t *testing.T, draft cases.Case) {
 func (c counter) heir(t *testing.T) {
 	ctx := t.Context()
 	heirtest.Publish(t, c.Cluster, "../demo/rules/baseline.yaml")
-	_, listed := c.Call(t, demo.Zhujian, http.MethodGet, "/api/v1/matters/000725001000", "", nil)
+	_, listed := c.Call(t, demodata.Zhujian, http.MethodGet, "/api/v1/matters/000725001000", "", nil)
 	if strings.Count(string(listed), `"basis"`) != 1 ||
 		must(c.Matter(ctx, demo.StoryMatter))(t).Needs[1].Basis != exchange.BasisDeceased {
 		t.Errorf("the definition is %s", listed)
@@ -178,8 +180,8 @@ func (c counter) heir(t *testing.T) {
 	c.badHeirs(t, draft)
 	id := submit(draft)
 	submit(draft)
-	c.Stop(t, demo.Zhujian)
-	c.Start(t, demo.Zhujian)
+	c.Stop(t, demodata.Zhujian)
+	c.Start(t, demodata.Zhujian)
 	c.Ready(t)
 	first := c.verifyKinship(t, true)
 	c.await(t, id, "the request follows", func(got cases.Case) bool { return got.Ready })

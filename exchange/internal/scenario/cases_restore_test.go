@@ -21,7 +21,8 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger/replica"
 )
@@ -29,16 +30,17 @@ import (
 // addKiosk gives the housing department a second system, until remove is called.
 func (c counter) addKiosk(t *testing.T) (kiosk counter, remove func()) {
 	reload := func(config []byte) {
-		must(0, os.WriteFile(c.Site(demo.Zhujian).Config, config, 0o600))(t)
-		must(c.Nodes[demo.Zhujian].ReloadSystems(t.Context()))(t)
+		must(0, os.WriteFile(c.Site(demodata.Zhujian).Config, config, 0o600))(t)
+		must(c.Nodes[demodata.Zhujian].ReloadSystems(t.Context()))(t)
 	}
-	before := must(os.ReadFile(c.Site(demo.Zhujian).Config))(t)
-	cfg := c.Config(t, demo.Zhujian)
-	cfg.Systems = append(cfg.Systems, node.System{Name: "kiosk", Scopes: cfg.Systems[0].Scopes,
+	before := must(os.ReadFile(c.Site(demodata.Zhujian).Config))(t)
+	cfg := c.Config(t, demodata.Zhujian)
+	cfg.Systems = append(cfg.Systems, host.System{Name: "kiosk", Scopes: cfg.Systems[0].Scopes,
 		Token: fmt.Sprintf("%x", gm.Emmansun().Sum([]byte("token-of-kiosk"))), Expires: cfg.Systems[0].Expires})
 	reload(must(yaml.Marshal(cfg))(t))
 	roots := c.HTTP.Transport.(*http.Transport).TLSClientConfig.RootCAs
-	return counter{c.Cluster, client.New(c.Site(demo.Zhujian).URL, roots, "token-of-kiosk")}, func() { reload(before) }
+	return counter{c.Cluster, client.New(c.Site(demodata.Zhujian).URL, roots, "token-of-kiosk")},
+		func() { reload(before) }
 }
 
 // restored restores the housing department after decisions that have no ledger entry, while one holder is down.
@@ -82,7 +84,7 @@ func (c counter) restored(t *testing.T) {
 	case err := <-submitted:
 		t.Fatalf("the case was not stored: %v", err)
 	}
-	restore := backUp(t, c.Cluster, demo.Zhujian)
+	restore := backUp(t, c.Cluster, demodata.Zhujian)
 	remove()
 	release()
 	must(0, <-submitted)(t)
@@ -96,7 +98,7 @@ func (c counter) restored(t *testing.T) {
 	lost := must(c.SubmitCase(ctx, c.underName(t, "ZJ-CASE-94", demo.HusbandName, "contributions", "income")))(t)
 	wantWatchRefused := c.cancelWatch(t)
 	rejectName()
-	c.Stop(t, demo.Shuiwu)
+	c.Stop(t, demodata.Shuiwu)
 	restore()
 	c.wantStillClosed(t, rejected, rejection)
 	wantWatchRefused()
@@ -116,7 +118,7 @@ func (c counter) restored(t *testing.T) {
 	if slices.ContainsFunc(must(due, err)(t), func(n exchange.OwedNotice) bool { return n.ID == deferred }) {
 		t.Error("the deferred notice is due")
 	}
-	holds := must(admin.ListRestoreHolds().Call(ctx, c.Admin(t, demo.Zhujian), admin.None{}))(t)
+	holds := must(admin.ListRestoreHolds().Call(ctx, c.Admin(t, demodata.Zhujian), admin.None{}))(t)
 	if slices.ContainsFunc(holds, func(h admin.RestoreHold) bool { return h.Reason == admin.HoldNotices }) {
 		t.Errorf("holds: %v", holds)
 	}
@@ -125,14 +127,14 @@ func (c counter) restored(t *testing.T) {
 
 	before := rounds.Load()
 	wait.Until(t, "the node has continued the pending case", func() bool { return rounds.Load() > before })
-	if rows := accessesIn(t, c.Cluster, demo.Gongan, "ZJ-CASE-91"); len(rows) != 0 {
+	if rows := accessesIn(t, c.Cluster, demodata.Gongan, "ZJ-CASE-91"); len(rows) != 0 {
 		t.Errorf("%d accesses for a system that has lost its access", len(rows))
 	}
 	for _, h := range holds {
-		must(admin.ConfirmRestoreHold().Call(ctx, c.Admin(t, demo.Zhujian), h.Name))(t)
+		must(admin.ConfirmRestoreHold().Call(ctx, c.Admin(t, demodata.Zhujian), h.Name))(t)
 	}
 	wait.Until(t, "the restored node votes", func() bool {
-		return !replica.Rejoining(filepath.Join(c.Config(t, demo.Zhujian).Data, "raft"))
+		return !replica.Rejoining(filepath.Join(c.Config(t, demodata.Zhujian).Data, "raft"))
 	})
 }
 
@@ -154,7 +156,8 @@ func (c counter) wantStillClosed(t *testing.T, before cases.Case, closing cases.
 
 // cancelWatch creates a watch and cancels it. Its result retries the creation.
 func (c counter) cancelWatch(t *testing.T) (wantRefused func()) {
-	q, _ := eventsWorld{Cluster: c.Cluster, t: t}.consent(c.Client, demo.Renshe, demo.InsuranceRecord, demo.Wife(),
+	q, _ := eventsWorld{Cluster: c.Cluster, t: t}.consent(c.Client, demodata.Renshe, demodata.InsuranceRecord,
+		demo.Wife(),
 		"status", true, 5)
 	must(c.CancelWatch(t.Context(), must(c.CreateWatch(t.Context(), "cancelled-watch", q))(t).ID))(t)
 	return func() {
@@ -166,19 +169,19 @@ func (c counter) cancelWatch(t *testing.T) (wantRefused func()) {
 }
 
 func (c counter) supervisor(t *testing.T) exchange.Operator {
-	operators := c.Config(t, demo.Zhujian).Operators
-	return operators[slices.IndexFunc(operators, func(o node.Operator) bool { return o.Role == "supervisor" })].ID
+	operators := c.Config(t, demodata.Zhujian).Operators
+	return operators[slices.IndexFunc(operators, func(o host.Operator) bool { return o.Role == "supervisor" })].ID
 }
 
 // awaitsHolder hides only the material of the holder that is down, and lets a withdrawal through.
 func (c counter) awaitsHolder(t *testing.T, open cases.Case) {
 	ctx := t.Context()
-	line := lineOf(t, open.Parties[0], cases.MainLine, demo.Minzheng, demo.Zhujian)
+	line := lineOf(t, open.Parties[0], cases.MainLine, demodata.Minzheng, demodata.Zhujian)
 	got := must(c.WithdrawLine(ctx, open.ID,
 		cases.Withdrawal{Party: "applicant", Line: line.Number, Officer: handler}))(t)
 	wantNeed(t, got, "applicant", "household", cases.Fetched, "")
 	wantNeed(t, got, "applicant", "income", cases.Waiting, "holder-unavailable")
-	c.Start(t, demo.Shuiwu)
+	c.Start(t, demodata.Shuiwu)
 	c.Ready(t)
 	c.await(t, open.ID, "the holder's return shows its material again", func(got cases.Case) bool {
 		return needOf(t, got, "applicant", "income").Status == cases.Fetched

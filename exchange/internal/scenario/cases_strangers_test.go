@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/policy"
 )
@@ -20,13 +21,14 @@ func (c counter) onDuty(t *testing.T, by exchange.Dept, who exchange.Subject,
 	number exchange.Case) func() exchange.Answer {
 	view := exchange.View{Field: "marital_status", Mode: exchange.Value}
 	duty := must(c.Clients[by].RegisterDuty(t.Context(), client.NewKey(), exchange.DutyForm{
-		Covered: exchange.Covered{Provider: demo.Minzheng, Subject: who, Matter: demo.StoryMatter, Case: number,
-			Purposes: []exchange.Purpose{demo.StoryPurpose}, NotAfter: c.Now().Add(72 * time.Hour), MaxReads: 5,
-			Views: []exchange.ItemView{{Item: demo.MarriageRecord, View: view}}},
+		Covered: exchange.Covered{Provider: demodata.Minzheng, Subject: who, Matter: demo.StoryMatter, Case: number,
+			Purposes: []exchange.Purpose{demodata.StoryPurpose}, NotAfter: c.Now().Add(72 * time.Hour), MaxReads: 5,
+			Views: []exchange.ItemView{{Item: demodata.MarriageRecord, View: view}}},
 		Statutes: []exchange.Statute{{Act: "公共租赁住房管理办法", Article: "第七条", Duty: "审核申请"}}}))(t)
 	return func() exchange.Answer {
-		return must(c.Clients[by].Ask(t.Context(), client.NewKey(), exchange.Question{Holder: demo.Minzheng,
-			Item: demo.MarriageRecord, Subject: who, Purpose: demo.StoryPurpose, Matter: demo.StoryMatter, Case: number,
+		return must(c.Clients[by].Ask(t.Context(), client.NewKey(), exchange.Question{Holder: demodata.Minzheng,
+			Item: demodata.MarriageRecord, Subject: who, Purpose: demodata.StoryPurpose, Matter: demo.StoryMatter,
+			Case:     number,
 			Operator: handler, Authority: duty.ID, Views: []exchange.View{view}}))(t)
 	}
 }
@@ -41,8 +43,9 @@ func wantClosed(t *testing.T, name string, a exchange.Answer) {
 // closeWithStrangers closes the case ZJ-CASE-10, whose number an insider uses before and afterwards.
 func (c counter) closeWithStrangers(t *testing.T, open cases.Case) {
 	people := must(demo.People())(t).Subjects()[200:]
-	used, unused := c.onDuty(t, demo.Zhujian, people[0], open.Case), c.onDuty(t, demo.Zhujian, people[1], open.Case)
-	stranger, party := used(), c.onDuty(t, demo.Zhujian, demo.Wife(), open.Case)()
+	used, unused := c.onDuty(t, demodata.Zhujian, people[0], open.Case), c.onDuty(t, demodata.Zhujian, people[1],
+		open.Case)
+	stranger, party := used(), c.onDuty(t, demodata.Zhujian, demo.Wife(), open.Case)()
 	if stranger.Outcome == exchange.Refused || party.Outcome == exchange.Refused {
 		t.Fatalf("in the open case: %v, %v", stranger.Reasons, party.Reasons)
 	}
@@ -54,16 +57,16 @@ func (c counter) closeWithStrangers(t *testing.T, open cases.Case) {
 	}
 	want := []uint64{stranger.Receipt.Index}
 	for name, read := range map[string]func() exchange.Answer{"a used duty": used, "an earlier duty": unused,
-		"a new duty":       c.onDuty(t, demo.Zhujian, people[2], open.Case),
-		"another spelling": c.onDuty(t, demo.Zhujian, people[2], "zj_case(010).")} {
+		"a new duty":       c.onDuty(t, demodata.Zhujian, people[2], open.Case),
+		"another spelling": c.onDuty(t, demodata.Zhujian, people[2], "zj_case(010).")} {
 		a := read()
 		wantClosed(t, name, a)
 		want = append(want, a.Receipt.Index)
 	}
-	if a := c.onDuty(t, demo.Zhujian, people[2], "ZJ-CASE-1-0")(); a.Outcome == exchange.Refused {
+	if a := c.onDuty(t, demodata.Zhujian, people[2], "ZJ-CASE-1-0")(); a.Outcome == exchange.Refused {
 		t.Errorf("another number: %v", a.Reasons)
 	}
-	socket := c.Admin(t, demo.Zhujian)
+	socket := c.Admin(t, demodata.Zhujian)
 	wait.For(t, "the strangers are flagged", func() error {
 		page, err := admin.ListFlags().Call(t.Context(), socket, exchange.FlagQuery{Rule: "non-party"})
 		if len(page.Flags) != 1 ||

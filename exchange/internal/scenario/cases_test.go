@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/rejudge"
@@ -157,10 +158,10 @@ func (c counter) await(t *testing.T, id, what string, ok func(cases.Case) bool) 
 func TestPrivacyCases(t *testing.T) {
 	t.Parallel()
 	cluster := nodetest.NewWorkday(t)
-	cluster.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Shuiwu)
+	cluster.Start(t, demodata.Gongan, demodata.Minzheng, demodata.Zhujian, demodata.Renshe, demodata.Shuiwu)
 	cluster.Ready(t)
-	cluster.PublishMatters(t, demo.Zhujian)
-	c := counter{cluster, cluster.Clients[demo.Zhujian].In("en")}
+	cluster.PublishMatters(t, demodata.Zhujian)
+	c := counter{cluster, cluster.Clients[demodata.Zhujian].In("en")}
 	t.Run("two calls", c.twoCalls)
 	t.Run("bad input", c.badInput)
 	t.Run("declined lines", c.declinedLines)
@@ -239,7 +240,7 @@ func (c counter) twoCalls(t *testing.T) {
 		t.Errorf("the printable sheet is\n%s", page)
 	}
 	if len(draft.Bring) != 1 || draft.Bring[0].Need != "lease" || draft.Ready || len(accessesIn(t, c.Cluster,
-		demo.Zhujian, number)) > 0 {
+		demodata.Zhujian, number)) > 0 {
 		t.Errorf("the draft is ready, has accessed data, or lists %+v to bring", draft.Bring)
 	}
 
@@ -251,7 +252,8 @@ func (c counter) twoCalls(t *testing.T) {
 		t.Fatalf("after two calls: %+v", got)
 	}
 	if f := fieldOf(t, got, "spouse", "spouse-name"); f.Value != demo.HusbandName || f.Origin != "exchange" ||
-		f.Source.Holder != demo.Gongan || f.Source.Index != needOf(t, got, "spouse", "household").Answer.Receipt.Index {
+		f.Source.Holder != demodata.Gongan || f.Source.Index != needOf(t, got, "spouse",
+		"household").Answer.Receipt.Index {
 		t.Errorf("the spouse's name is %+v", f)
 	}
 	if f := fieldOf(t, got, "applicant", "phone"); f.Value != canaryPhone || f.Origin != "declared" || f.Correctable {
@@ -263,7 +265,7 @@ func (c counter) twoCalls(t *testing.T) {
 		}
 	}
 	must(c.SubmitCase(t.Context(), application))(t)
-	rows := accessesIn(t, c.Cluster, demo.Zhujian, number)
+	rows := accessesIn(t, c.Cluster, demodata.Zhujian, number)
 	if len(rows) != 8 || countEvents(t, c.Client, exchange.EventCaseReady, got.ID) != 1 {
 		t.Errorf("submitting twice made %d accesses, or not one event", len(rows))
 	}
@@ -382,7 +384,7 @@ func (c counter) badInput(t *testing.T) {
 		"/materials/0/reason": func(p *cases.Plan) { p.Materials[0].Need = "marriage" },
 		"/deposits/0/holder": func(p *cases.Plan) {
 			p.Deposits = []cases.Deposited{{Ref: lease,
-				Holder: demo.Gongan}}
+				Holder: demodata.Gongan}}
 		},
 		"/without/0": func(p *cases.Plan) { p.Without = []string{"review"} },
 		"/notAfter":  func(p *cases.Plan) { p.NotAfter = nodetest.Now().Add(-time.Hour) },
@@ -425,7 +427,7 @@ func (c counter) badInput(t *testing.T) {
 	application := demo.SignOnPaper(draft)
 	got := must(c.SubmitCase(t.Context(), application))(t)
 	if !got.Ready || needOf(t, got, "applicant",
-		"income").Reason != "own-choice" || len(accessesIn(t, c.Cluster, demo.Zhujian, number)) != 1 {
+		"income").Reason != "own-choice" || len(accessesIn(t, c.Cluster, demodata.Zhujian, number)) != 1 {
 		t.Errorf("after the refused applications: %+v", got)
 	}
 	application.Supervisor = supervisor
@@ -436,13 +438,13 @@ func (c counter) badInput(t *testing.T) {
 func (c counter) declinedLines(t *testing.T) {
 	draft := c.alone(t, "ZJ-CASE-3", onPaper("contributions"))
 	application := demo.SignOnPaper(draft)
-	untick(&application.Sheets[0], lineOf(t, draft.Parties[0], cases.MainLine, demo.Minzheng, demo.Zhujian))
-	untick(&application.Sheets[0], lineOf(t, draft.Parties[0], cases.SensitiveLine, demo.Shuiwu, demo.Zhujian))
+	untick(&application.Sheets[0], lineOf(t, draft.Parties[0], cases.MainLine, demodata.Minzheng, demodata.Zhujian))
+	untick(&application.Sheets[0], lineOf(t, draft.Parties[0], cases.SensitiveLine, demodata.Shuiwu, demodata.Zhujian))
 	got := must(c.SubmitCase(t.Context(), application))(t)
 	wantNeed(t, got, "applicant", "household", cases.Fetched, "")
 	wantNeed(t, got, "applicant", "marriage", cases.Declined, "not-agreed")
 	wantNeed(t, got, "applicant", "income", cases.Declined, "not-agreed")
-	if got.Ready || len(got.Bring) != 3 || len(accessesIn(t, c.Cluster, demo.Zhujian, got.Case)) != 1 {
+	if got.Ready || len(got.Bring) != 3 || len(accessesIn(t, c.Cluster, demodata.Zhujian, got.Case)) != 1 {
 		t.Errorf("ready %t, to bring %+v", got.Ready, got.Bring)
 	}
 	_, err := c.UpdateCase(t.Context(), got.ID, cases.Update{Retry: []cases.Ref{got.Bring[0].Ref}})
@@ -470,7 +472,7 @@ func (c counter) digitalSignature(t *testing.T) {
 		t.Fatalf("with a digital signature: %+v", got.Needs)
 	}
 
-	marriage := lineOf(t, got.Parties[0], cases.MainLine, demo.Minzheng, demo.Zhujian)
+	marriage := lineOf(t, got.Parties[0], cases.MainLine, demodata.Minzheng, demodata.Zhujian)
 	got = must(c.WithdrawLine(t.Context(), got.ID,
 		cases.Withdrawal{Party: "applicant", Line: marriage.Number, Officer: handler}))(t)
 	wantNeed(t, got, "applicant", "marriage", cases.Declined, "withdrawn")
@@ -478,12 +480,12 @@ func (c counter) digitalSignature(t *testing.T) {
 	if got.Ready || must(c.Authority(t.Context(), marriage.Authority))(t).State != "withdrawn" {
 		t.Error("the case is ready, or the consent is active, after its line was withdrawn")
 	}
-	c.wantCertified(t, got, 1, demo.HouseholdRecord)
+	c.wantCertified(t, got, 1, demodata.HouseholdRecord)
 
-	household := lineOf(t, draft.Parties[0], cases.MainLine, demo.Gongan, demo.Zhujian)
+	household := lineOf(t, draft.Parties[0], cases.MainLine, demodata.Gongan, demodata.Zhujian)
 	statement := gm.Preimage(exchange.DomainWithdrawal, exchange.Withdrawal(sheet.Ledger, household.Nonce))
 	id := got.Parties[0].Sheet.Lines[household.Number-1].Authority
-	must(c.Clients[demo.Gongan].TakeBack(t.Context(), id, must(c.SignOwn(household.Nonce, statement))(t)))(t)
+	must(c.Clients[demodata.Gongan].TakeBack(t.Context(), id, must(c.SignOwn(household.Nonce, statement))(t)))(t)
 	c.await(t, got.ID, "a withdrawal at the holder reaches the case", func(got cases.Case) bool {
 		return needOf(t, got, "applicant", "household").Status == cases.Declined
 	})
@@ -503,7 +505,7 @@ func (c counter) correction(t *testing.T) {
 		exchange.CorrectionForm{Exchange: name.Source.Exchange, Field: name.Source.Field,
 			Value: name.Value, Evidence: []string{strings.Repeat("b6", 32)}, Wish: "请更正"}))(t)
 	wait.For(t, "the holder corrects the value", func() error {
-		_, err := c.Clients[demo.Gongan].AnswerCorrection(t.Context(), filed.ID,
+		_, err := c.Clients[demodata.Gongan].AnswerCorrection(t.Context(), filed.ID,
 			exchange.CorrectionRuling{State: exchange.CorrectionDone})
 		return err
 	})
@@ -512,14 +514,14 @@ func (c counter) correction(t *testing.T) {
 		wantError(t, err, exchange.CodeCaseState, "")
 		wantNeed(t, must(c.Case(t.Context(), id))(t), "applicant", "household", cases.Invalid, "corrected")
 	}
-	if m := c.wantCertified(t, other, 0, demo.HouseholdRecord); m[0].Retraction != verify.Corrected {
+	if m := c.wantCertified(t, other, 0, demodata.HouseholdRecord); m[0].Retraction != verify.Corrected {
 		t.Errorf("the certificate hides the correction: %+v", m)
 	}
-	must(admin.ConfirmValue().Call(t.Context(), c.Admin(t, demo.Gongan), filed.ID))(t)
+	must(admin.ConfirmValue().Call(t.Context(), c.Admin(t, demodata.Gongan), filed.ID))(t)
 	retry := cases.Update{Retry: []cases.Ref{{Party: "applicant", Need: "household"}}}
 	must(c.UpdateCase(t.Context(), got.ID, retry))(t)
 	if again := must(c.UpdateCase(t.Context(), got.ID, retry))(t); !again.Ready || len(accessesIn(t, c.Cluster,
-		demo.Zhujian, got.Case)) != 2 {
+		demodata.Zhujian, got.Case)) != 2 {
 		t.Errorf("after retrying twice: %+v", again.Needs)
 	}
 }
@@ -543,11 +545,11 @@ func (c counter) denial(t *testing.T) {
 
 func (c counter) holderDown(t *testing.T) {
 	draft := c.alone(t, "ZJ-CASE-6", onPaper("marriage", "contributions"))
-	c.Stop(t, demo.Shuiwu)
+	c.Stop(t, demodata.Shuiwu)
 	got := must(c.SubmitCase(t.Context(), demo.SignOnPaper(draft)))(t)
 	wantNeed(t, got, "applicant", "household", cases.Fetched, "")
 	wantNeed(t, got, "applicant", "income", cases.Waiting, "holder-unavailable")
-	c.Start(t, demo.Shuiwu)
+	c.Start(t, demodata.Shuiwu)
 	wait.For(t, "the case reports that it is ready", func() error {
 		if countEvents(t, c.Client, exchange.EventCaseReady, got.ID) == 0 {
 			return errors.New("no event")
@@ -555,7 +557,7 @@ func (c counter) holderDown(t *testing.T) {
 		return nil
 	})
 	wantNeed(t, must(c.Case(t.Context(), got.ID))(t), "applicant", "income", cases.Fetched, "")
-	if rows := accessesIn(t, c.Cluster, demo.Zhujian, got.Case); len(rows) != 2 {
+	if rows := accessesIn(t, c.Cluster, demodata.Zhujian, got.Case); len(rows) != 2 {
 		t.Errorf("%d accesses, want 2", len(rows))
 	}
 }

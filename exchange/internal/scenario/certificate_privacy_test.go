@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/material"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger/verify"
@@ -27,7 +28,7 @@ import (
 // certificatePrivacy downloads the certificate of a masked name and an age check, and searches all its layers. It
 // returns what the download must not leave in the nodes' files, logs and metrics.
 func certificatePrivacy(t *testing.T, c *nodetest.Cluster) (canaries []string) {
-	l := listsOpen(t, c, demo.Zhujian, demo.Gongan, demo.HouseholdRecord, demo.Husband(), nil,
+	l := listsOpen(t, c, demodata.Zhujian, demodata.Gongan, demodata.HouseholdRecord, demo.Husband(), nil,
 		exchange.View{Field: "name", Mode: exchange.Mask}, listsPredicate("birth_date", "age>=18"))
 	a := l.want("allowed false true")
 	file := must(l.api.ResponseCertificate(t.Context(), a.ID, "en"))(t)
@@ -53,8 +54,8 @@ func certificatePrivacy(t *testing.T, c *nodetest.Cluster) (canaries []string) {
 	}
 	layers.requireNoPrivateKey(t, publicKeys(t, c))
 
-	c.Sync(t, demo.Zhujian, demo.Gongan)
-	if row := must(c.Clients[demo.Gongan].Row(t.Context(), report.Responses.Download))(t); row.Viewing == nil ||
+	c.Sync(t, demodata.Zhujian, demodata.Gongan)
+	if row := must(c.Clients[demodata.Gongan].Row(t.Context(), report.Responses.Download))(t); row.Viewing == nil ||
 		row.Viewing.Action != "export" || row.Viewing.By != "" || len(row.Viewing.For) > 0 {
 		t.Errorf("another department sees the download as %+v", row.Viewing)
 	}
@@ -63,8 +64,8 @@ func certificatePrivacy(t *testing.T, c *nodetest.Cluster) (canaries []string) {
 
 // withheldValues returns the values of the husband's household record, but for his number, which the request has.
 func withheldValues(t *testing.T) (values []string) {
-	for _, r := range must(demo.People())(t).Records(demo.Gongan) {
-		if r.Item != demo.HouseholdRecord || r.Subject != demo.Husband() {
+	for _, r := range must(demo.People())(t).Records(demodata.Gongan) {
+		if r.Item != demodata.HouseholdRecord || r.Subject != demo.Husband() {
 			continue
 		}
 		for _, f := range r.Fields {
@@ -128,7 +129,7 @@ func (l layers) requireNoPrivateKey(t *testing.T, public []gm.PublicKey) {
 
 // publicKeys returns the keys of both parties' nodes.
 func publicKeys(t *testing.T, c *nodetest.Cluster) (public []gm.PublicKey) {
-	for _, dept := range []exchange.Dept{demo.Zhujian, demo.Gongan} {
+	for _, dept := range []exchange.Dept{demodata.Zhujian, demodata.Gongan} {
 		passphrase := must(os.ReadFile(filepath.Join(c.NodeDir(dept), "passphrase")))(t)
 		keys := must(keyring.Open(filepath.Join(c.NodeDir(dept), "keys.xq"), passphrase, gm.Emmansun()))(t)
 		public = slices.Concat(public, keys.SignKeys(), keys.EncKeys())

@@ -8,6 +8,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/ledger/verify"
@@ -43,7 +44,8 @@ func (c counter) checkCertificate(t *testing.T, k cases.Case) {
 			t.Errorf("the certificate says %+v of %+v", m, needs[i])
 		}
 	}
-	if _, err := c.Clients[demo.Gongan].CaseCertificate(t.Context(), k.ID, ""); !exchange.Is(err, exchange.NotFound) {
+	if _, err := c.Clients[demodata.Gongan].CaseCertificate(t.Context(), k.ID, ""); !exchange.Is(err,
+		exchange.NotFound) {
 		t.Errorf("another department's download: %v", err)
 	}
 }

@@ -20,7 +20,8 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/seal/sealtest"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
@@ -31,11 +32,11 @@ const depositsAddress, depositsScan = "金丝雀路 7 号", "%PDF-1.7\ncanary-of
 // depositsLease uploads a scan and returns the form of a lease with it.
 func depositsLease(t *testing.T, c *client.Client, who exchange.Subject, scan string) exchange.DepositForm {
 	t.Helper()
-	file, err := c.SendFile(t.Context(), who, demo.Lease, strings.NewReader(scan), int64(len(scan)))
+	file, err := c.SendFile(t.Context(), who, demodata.Lease, strings.NewReader(scan), int64(len(scan)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return exchange.DepositForm{Item: demo.Lease, Subject: who, Provenance: exchange.OriginalSeen,
+	return exchange.DepositForm{Item: demodata.Lease, Subject: who, Provenance: exchange.OriginalSeen,
 		KeepUntil: nodetest.Now().AddDate(1, 0,
 			0), Fields: []exchange.LicenceField{{Field: "address", Value: depositsAddress},
 			{Field: "ends_on", Value: "2031-05-31"}, {Field: "scan", Value: file}},
@@ -64,8 +65,8 @@ func depositsVaultFiles(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) (
 // depositsReuse asks renshe for the wife's leases.
 func depositsReuse(t *testing.T, housing *client.Client) exchange.Answer {
 	t.Helper()
-	q := exchange.Question{Holder: demo.Renshe, Item: demo.Lease, Subject: demo.Wife(), Case: "ZJ-1",
-		Matter: demo.StoryMatter, Purpose: demo.StoryPurpose, Operator: "op-0417"}
+	q := exchange.Question{Holder: demodata.Renshe, Item: demodata.Lease, Subject: demo.Wife(), Case: "ZJ-1",
+		Matter: demo.StoryMatter, Purpose: demodata.StoryPurpose, Operator: "op-0417"}
 	for _, f := range []exchange.Field{exchange.DepositProvenance, exchange.DepositedOn, "address", "scan"} {
 		q.Views = append(q.Views, exchange.View{Field: f, Mode: exchange.Value})
 	}
@@ -96,8 +97,8 @@ func depositsRefusals(t *testing.T, keeper *client.Client, form exchange.Deposit
 			t.Errorf("%s: %v", pointer, err)
 		}
 	}
-	_, err := keeper.IssueLicence(ctx, exchange.LicenceForm{Item: demo.Lease, Subject: demo.Wife(),
-		Type: demo.Departments()[0].USCC + "001", Serial: "1", Fields: form.Fields})
+	_, err := keeper.IssueLicence(ctx, exchange.LicenceForm{Item: demodata.Lease, Subject: demo.Wife(),
+		Type: demodata.Departments()[0].USCC + "001", Serial: "1", Fields: form.Fields})
 	if !exchange.Is(err, exchange.Invalid) || exchange.AsError(err).Pointer != "/item" {
 		t.Errorf("as a licence, without a consent: %v", err)
 	}
@@ -106,10 +107,10 @@ func depositsRefusals(t *testing.T, keeper *client.Client, form exchange.Deposit
 func TestPrivacyDeposits(t *testing.T) {
 	t.Parallel()
 	c := nodetest.NewWorkdayGMTLS(t)
-	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe)
+	c.Start(t, demodata.Gongan, demodata.Minzheng, demodata.Zhujian, demodata.Renshe)
 	c.Ready(t)
-	keeper, housing, ctx := c.Clients[demo.Renshe], c.Clients[demo.Zhujian], t.Context()
-	emptyVault := depositsVaultFiles(t, c, demo.Renshe)
+	keeper, housing, ctx := c.Clients[demodata.Renshe], c.Clients[demodata.Zhujian], t.Context()
+	emptyVault := depositsVaultFiles(t, c, demodata.Renshe)
 	keep := func(key string, f exchange.DepositForm) exchange.Deposit {
 		t.Helper()
 		d, err := keeper.Deposit(ctx, key, f)
@@ -170,7 +171,7 @@ func TestPrivacyDeposits(t *testing.T) {
 				t.Fatalf("%+v, %v", d, err)
 			}
 		}
-		c.Sync(t, demo.Zhujian)
+		c.Sync(t, demodata.Zhujian)
 		if a := depositsReuse(t, housing); len(a.Rows) != 1 || a.Rows[0].Fields[0].Value != "submitted" {
 			t.Errorf("%+v", a)
 		}
@@ -196,11 +197,11 @@ func TestPrivacyDeposits(t *testing.T) {
 		if a := depositsReuse(t, housing); a.Outcome != exchange.NoRecord {
 			t.Errorf("%+v", a)
 		}
-		c.Stop(t, demo.Renshe)
-		c.Start(t, demo.Renshe) // it sweeps when it starts, and then every minute
+		c.Stop(t, demodata.Renshe)
+		c.Start(t, demodata.Renshe) // it sweeps when it starts, and then every minute
 		c.Ready(t)
 		wait.For(t, "the vault is as before", func() error {
-			if n := depositsVaultFiles(t, c, demo.Renshe); n != emptyVault {
+			if n := depositsVaultFiles(t, c, demodata.Renshe); n != emptyVault {
 				return fmt.Errorf("%d files, not %d", n, emptyVault)
 			}
 			return nil
@@ -211,7 +212,7 @@ func TestPrivacyDeposits(t *testing.T) {
 	})
 	t.Run("seals", func(t *testing.T) { depositsSealed(t, keeper) })
 	t.Run("lists are audited", func(t *testing.T) {
-		c.Sync(t, demo.Renshe)
+		c.Sync(t, demodata.Renshe)
 		rows, _, err := keeper.Search(ctx, exchange.LedgerQuery{Kind: "view", Operator: "op-0417"})
 		if err != nil || len(rows) == 0 {
 			t.Errorf("%d rows, %v", len(rows), err)
@@ -228,8 +229,9 @@ func depositsFormRefused(t *testing.T, keeper *client.Client, form exchange.Depo
 	t.Helper()
 	_, err := keeper.Deposit(t.Context(), client.NewKey(), form)
 	wantError(t, err, exchange.CodeField, "/consent/evidence")
-	consent := subjectsConsent(exchange.Question{Holder: demo.Gongan, Item: demo.HouseholdRecord, Subject: form.Subject,
-		Case: "RS-1", Matter: demo.RetirementMatter, Purpose: "retirement",
+	consent := subjectsConsent(exchange.Question{Holder: demodata.Gongan, Item: demodata.HouseholdRecord,
+		Subject: form.Subject,
+		Case:    "RS-1", Matter: demo.RetirementMatter, Purpose: "retirement",
 		Views: []exchange.View{{Field: "name", Mode: exchange.Value}}})
 	consent.Evidence = form.Consent.Evidence
 	_, err = keeper.Register(t.Context(), client.NewKey(), consent)
@@ -251,8 +253,8 @@ func depositsOfChild(t *testing.T, keeper *client.Client) {
 }
 
 func depositsFetched(t *testing.T, c *nodetest.Cluster) {
-	housing, ctx := c.Clients[demo.Zhujian], t.Context()
-	depositsOfferLease(t, c, demo.Zhujian)
+	housing, ctx := c.Clients[demodata.Zhujian], t.Context()
+	depositsOfferLease(t, c, demodata.Zhujian)
 	_, err := housing.Deposit(ctx, "fetched-lease", depositsLease(t, housing, demo.Wife(), depositsScan))
 	if err == nil || exchange.AsError(err).Pointer != "/fields/2" {
 		t.Errorf("%v", err)
@@ -266,15 +268,15 @@ func depositsFetched(t *testing.T, c *nodetest.Cluster) {
 // depositsOfferLease adds the item deposit/lease to a running department's catalogue.
 func depositsOfferLease(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) {
 	t.Helper()
-	items, others := demo.Catalogue(dept), demo.Catalogue(demo.Renshe)
-	lease := others[slices.IndexFunc(others, func(c exchange.CatalogueItem) bool { return c.Item == demo.Lease })]
+	items, others := demodata.Catalogue(dept), demodata.Catalogue(demodata.Renshe)
+	lease := others[slices.IndexFunc(others, func(c exchange.CatalogueItem) bool { return c.Item == demodata.Lease })]
 	lease.Holder, lease.Source, lease.Provider = dept, dept, items[0].Provider
 	text, err := json.Marshal(append(items, lease))
 	if err == nil {
 		err = os.WriteFile(c.Config(t, dept).Catalogue, text, 0o644)
 	}
 	if err == nil {
-		_, err = c.Nodes[dept].PublishCatalogue(t.Context())
+		_, err = c.Nodes[dept].Publisher().PublishCatalogue(t.Context())
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -283,17 +285,17 @@ func depositsOfferLease(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) {
 
 // depositsRestore checks that a restore keeps a withdrawal, and needs no confirmation if no deposit is lost.
 func depositsRestore(t *testing.T, c *nodetest.Cluster, emptyVault int) {
-	keeper, housing, ctx := c.Clients[demo.Renshe], c.Clients[demo.Zhujian], t.Context()
+	keeper, housing, ctx := c.Clients[demodata.Renshe], c.Clients[demodata.Zhujian], t.Context()
 	form := depositsLease(t, keeper, demo.Wife(), depositsScan)
 	d := must(keeper.Deposit(ctx, "fourth-lease", form))(t)
-	restore := backUpReporting(t, c, demo.Renshe)
+	restore := backUpReporting(t, c, demodata.Renshe)
 	access := depositsReuse(t, housing).Receipt.Index
 	withdrawn := must(keeper.WithdrawDeposit(ctx, d.ID))(t)
 	c.Skew.Add(int64(10 * time.Second))
 	recoverDetails := holdRecovery(t, c)
 	restore()
 	checkSearchAwaitsRecovery(t, keeper, access, recoverDetails)
-	if n := depositsVaultFiles(t, c, demo.Renshe); n != emptyVault+1 { // the mark of a restored vault
+	if n := depositsVaultFiles(t, c, demodata.Renshe); n != emptyVault+1 { // the mark of a restored vault
 		t.Errorf("the vault has %d files, want %d", n, emptyVault+1)
 	}
 	if a := depositsReuse(t, housing); a.Outcome != exchange.NoRecord {
@@ -313,8 +315,8 @@ func depositsRestore(t *testing.T, c *nodetest.Cluster, emptyVault int) {
 
 // depositsLost has three restores lose a deposit that another department has reused. It is sent again after the
 // second, and withdrawn after the third. Each lists it once, after the deposit that was lost earlier.
-func depositsLost(t *testing.T, c *nodetest.Cluster, earlier string, restoreNode func() node.Restored) {
-	keeper, housing, ctx := c.Clients[demo.Renshe], c.Clients[demo.Zhujian], t.Context()
+func depositsLost(t *testing.T, c *nodetest.Cluster, earlier string, restoreNode func() maintain.Restored) {
+	keeper, housing, ctx := c.Clients[demodata.Renshe], c.Clients[demodata.Zhujian], t.Context()
 	form := depositsLease(t, keeper, demo.Wife(), depositsScan)
 	kept := must(keeper.Deposit(ctx, "reused-lease", form))(t)
 	reused := depositsReuse(t, housing)
@@ -364,15 +366,15 @@ func depositsLost(t *testing.T, c *nodetest.Cluster, earlier string, restoreNode
 
 // depositsUnmarked withdraws an id that the restored node knows nothing of, like one that release 0.5.0 has lost.
 func depositsUnmarked(t *testing.T, c *nodetest.Cluster) {
-	keeper := c.Clients[demo.Renshe]
-	before, _ := c.Nodes[demo.Renshe].Progress()
+	keeper := c.Clients[demodata.Renshe]
+	before, _ := c.Nodes[demodata.Renshe].Progress()
 	for range 2 {
 		_, err := keeper.WithdrawDeposit(t.Context(), strings.Repeat("1", 32))
 		if !exchange.Is(err, exchange.Conflict) || exchange.AsError(err).Code != exchange.CodeMaybeLost {
 			t.Errorf("an unknown id after a restore: %v", err)
 		}
 	}
-	if after, _ := c.Nodes[demo.Renshe].Progress(); after == before {
+	if after, _ := c.Nodes[demodata.Renshe].Progress(); after == before {
 		t.Error("the ledger has no entry that revokes it")
 	}
 }
@@ -381,7 +383,7 @@ func depositsUnmarked(t *testing.T, c *nodetest.Cluster) {
 func depositsOnHold(t *testing.T, c *nodetest.Cluster, item exchange.Item) {
 	search := func(who exchange.Subject) (int, string) {
 		form := api.GivenSearch{Subject: who, Channel: "window", Officer: "op-0417"}
-		status, body := c.Call(t, demo.Renshe, "POST", "/api/v1/deposits/search", "", must(json.Marshal(form))(t))
+		status, body := c.Call(t, demodata.Renshe, "POST", "/api/v1/deposits/search", "", must(json.Marshal(form))(t))
 		return status, string(body)
 	}
 	wait.Until(t, "the node has reconciled", func() bool {
@@ -394,7 +396,7 @@ func depositsOnHold(t *testing.T, c *nodetest.Cluster, item exchange.Item) {
 	if status, body := search(demo.Husband()); status != http.StatusServiceUnavailable {
 		t.Errorf("a lost deposit: status %d: %s", status, body)
 	}
-	must(admin.ConfirmRestoreHold().Call(t.Context(), c.Admin(t, demo.Renshe), "item:"+string(item)))(t)
+	must(admin.ConfirmRestoreHold().Call(t.Context(), c.Admin(t, demodata.Renshe), "item:"+string(item)))(t)
 	if status, body := search(demo.Husband()); status != http.StatusOK || strings.Contains(body, "onHold") {
 		t.Errorf("after the confirmation: status %d: %s", status, body)
 	}
@@ -411,7 +413,7 @@ func depositsSealed(t *testing.T, keeper *client.Client) {
 	}
 	doc.Replace(sealtest.Page, "1450", "9450")
 	edited := strings.NewReader(string(doc.Zip()))
-	_, err = keeper.SendFile(t.Context(), demo.Elder(), demo.Lease, edited, edited.Size())
+	_, err = keeper.SendFile(t.Context(), demo.Elder(), demodata.Lease, edited, edited.Size())
 	if !exchange.Is(err, exchange.Invalid) || !strings.Contains(err.Error(), sealtest.Page) {
 		t.Errorf("an edited lease: %v", err)
 	}

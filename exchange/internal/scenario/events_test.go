@@ -29,8 +29,10 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/event"
+	"xinqiao/exchange/internal/core/event/webhook"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/internal/server"
@@ -106,7 +108,7 @@ func (r *eventsReceiver) rejects(t exchange.EventType) {
 	r.reject = t
 }
 
-func (w eventsWorld) configure(dept exchange.Dept, edit func(*node.Config)) {
+func (w eventsWorld) configure(dept exchange.Dept, edit func(*host.Config)) {
 	w.t.Helper()
 	cfg := w.Config(w.t, dept)
 	edit(&cfg)
@@ -116,14 +118,14 @@ func (w eventsWorld) configure(dept exchange.Dept, edit func(*node.Config)) {
 }
 
 func (w eventsWorld) writeSecrets(secrets ...string) {
-	w.must(os.WriteFile(filepath.Join(w.NodeDir(demo.Zhujian), "hook.secret"),
+	w.must(os.WriteFile(filepath.Join(w.NodeDir(demodata.Zhujian), "hook.secret"),
 		[]byte(strings.Join(secrets, "\n")), 0o600))
 }
 
 // system returns the client of one of zhujian's added systems.
 func (w eventsWorld) system(name string) *client.Client {
 	roots := w.HTTP.Transport.(*http.Transport).TLSClientConfig.RootCAs
-	return client.New(w.Site(demo.Zhujian).URL, roots, "token-of-"+name)
+	return client.New(w.Site(demodata.Zhujian).URL, roots, "token-of-"+name)
 }
 
 func eventsStart(t *testing.T) eventsWorld {
@@ -134,25 +136,25 @@ func eventsStart(t *testing.T) eventsWorld {
 	w := eventsWorld{nodetest.NewTLS13(t), t, receiver} // webhooks are verified by the real clock
 	w.writeSecrets(eventsSecret(1))
 	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: hooks.Certificate().Raw})
-	w.must(os.WriteFile(filepath.Join(w.NodeDir(demo.Zhujian), "hook.pem"), ca, 0o600))
+	w.must(os.WriteFile(filepath.Join(w.NodeDir(demodata.Zhujian), "hook.pem"), ca, 0o600))
 
-	hook := func(path string) *node.Webhook {
-		return &node.Webhook{URL: hooks.URL + path, SecretFile: "hook.secret", CA: "hook.pem"}
+	hook := func(path string) *webhook.Config {
+		return &webhook.Config{URL: hooks.URL + path, SecretFile: "hook.secret", CA: "hook.pem"}
 	}
-	w.configure(demo.Zhujian, func(cfg *node.Config) {
-		add := func(name string, unit exchange.Unit, hook *node.Webhook, scopes ...server.Scope) {
-			cfg.Systems = append(cfg.Systems, node.System{Name: name, Unit: unit, Scopes: scopes, Webhook: hook,
+	w.configure(demodata.Zhujian, func(cfg *host.Config) {
+		add := func(name string, unit exchange.Unit, hook *webhook.Config, scopes ...server.Scope) {
+			cfg.Systems = append(cfg.Systems, host.System{Name: name, Unit: unit, Scopes: scopes, Webhook: hook,
 				Token: fmt.Sprintf("%x", gm.Emmansun().Sum([]byte("token-of-"+name))), Expires: cfg.Systems[0].Expires})
 		}
-		cfg.Operators = append(cfg.Operators, node.Operator{ID: "op-east", Role: "case_handler", Unit: "east"})
+		cfg.Operators = append(cfg.Operators, host.Operator{ID: "op-east", Role: "case_handler", Unit: "east"})
 		cfg.Systems[0].Webhook = hook("/ok")
 		cfg.Syslog = collector
 		add("sms", "", hook("/hang"), server.ScopeNotice)
 		add("other", "", nil, server.ScopeExchange)
 		add("township", "east", nil, server.ScopeExchange, server.ScopeConsent, server.ScopePortal, server.ScopeNotice)
 	})
-	w.configure(demo.Minzheng, func(cfg *node.Config) { cfg.CallBacks, cfg.Syslog = new(uint8(100)), collector })
-	w.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe)
+	w.configure(demodata.Minzheng, func(cfg *host.Config) { cfg.CallBacks, cfg.Syslog = new(uint8(100)), collector })
+	w.Start(t, demodata.Gongan, demodata.Minzheng, demodata.Zhujian, demodata.Renshe)
 	w.Ready(t)
 	return w
 }
@@ -163,7 +165,7 @@ func (w eventsWorld) consent(by *client.Client, holder exchange.Dept, item excha
 	w.t.Helper()
 	view := exchange.View{Field: field, Mode: exchange.Value}
 	q := exchange.Question{Holder: holder, Item: item, Subject: s, Views: []exchange.View{view}, Operator: "op-0417",
-		Purpose: demo.StoryPurpose, Matter: demo.StoryMatter, Case: exchange.Case("CANARY-" + client.NewKey()[:8])}
+		Purpose: demodata.StoryPurpose, Matter: demo.StoryMatter, Case: exchange.Case("CANARY-" + client.NewKey()[:8])}
 	form := exchange.ConsentForm{Channel: "authenticated", Evidence: demo.NewScan(),
 		Covered: exchange.Covered{Provider: holder, Subject: s, Matter: q.Matter, Case: q.Case, Periodic: periodic,
 			Purposes: []exchange.Purpose{q.Purpose}, Views: []exchange.ItemView{{Item: item, View: view}},
@@ -220,7 +222,7 @@ func (w eventsWorld) await(by *client.Client, n int, t exchange.EventType, ref s
 func TestPrivacyEvents(t *testing.T) {
 	t.Parallel()
 	w := eventsStart(t)
-	counter := w.Clients[demo.Zhujian]
+	counter := w.Clients[demodata.Zhujian]
 	var streamed []exchange.Event
 	var mu sync.Mutex
 	ctx, cancel := context.WithCancel(t.Context())
@@ -243,8 +245,8 @@ func TestPrivacyEvents(t *testing.T) {
 	w.run("withdrawn access ends a stream", eventsStreamEnds)
 
 	before := w.all(counter)
-	w.Stop(t, demo.Zhujian) // with an open stream, and a webhook that hangs
-	w.Start(t, demo.Zhujian)
+	w.Stop(t, demodata.Zhujian) // with an open stream, and a webhook that hangs
+	w.Start(t, demodata.Zhujian)
 	w.Ready(t)
 	w.run("rotation of secrets", eventsRotation)
 	awaitStream := func(want []exchange.Event) (all []exchange.Event) {
@@ -304,29 +306,30 @@ func TestPrivacyEvents(t *testing.T) {
 }
 
 func (w eventsWorld) fileCorrection(a exchange.Answer) exchange.Correction {
-	filed, err := w.Clients[demo.Zhujian].FileCorrection(w.t.Context(), exchange.CorrectionForm{Exchange: a.ID,
+	filed, err := w.Clients[demodata.Zhujian].FileCorrection(w.t.Context(), exchange.CorrectionForm{Exchange: a.ID,
 		Field: "spouse_name", Value: "CANARY-value", Evidence: []string{strings.Repeat("5a", 32)}, Wish: "CANARY-wish"})
 	w.must(err)
 	return filed
 }
 
 func eventsProducers(w eventsWorld) {
-	ctx, counter, holder := w.t.Context(), w.Clients[demo.Zhujian], w.Clients[demo.Minzheng]
+	ctx, counter, holder := w.t.Context(), w.Clients[demodata.Zhujian], w.Clients[demodata.Minzheng]
 	other, township, sms := w.system("other"), w.system("township"), w.system("sms")
 	marriage := func(by *client.Client) exchange.Question {
-		q, _ := w.consent(by, demo.Minzheng, demo.MarriageRecord, demo.Wife(), "spouse_name", false, 5)
+		q, _ := w.consent(by, demodata.Minzheng, demodata.MarriageRecord, demo.Wife(), "spouse_name", false, 5)
 		return q
 	}
 	q, second, units := marriage(counter), marriage(counter), marriage(township)
 	mine, others := w.ask(counter, q), w.ask(other, second)
 
-	licence, err := holder.IssueLicence(ctx, exchange.LicenceForm{Item: demo.AssistanceCertificate,
+	licence, err := holder.IssueLicence(ctx, exchange.LicenceForm{Item: demodata.AssistanceCertificate,
 		Subject: demo.Widow(),
-		Serial:  "A", Type: demo.Catalogue(demo.Minzheng)[0].Provider + "001", Fields: []exchange.LicenceField{
+		Serial:  "A", Type: demodata.Catalogue(demodata.Minzheng)[0].Provider + "001", Fields: []exchange.LicenceField{
 			{Field: "name", Value: demo.WidowName}, {Field: "household_size", Value: "1"},
 			{Field: "monthly_amount", Value: "900"}, {Field: "scan"}}})
 	w.must(err)
-	shows, _ := w.consent(counter, demo.Minzheng, demo.AssistanceCertificate, demo.Widow(), "household_size", false, 5)
+	shows, _ := w.consent(counter, demodata.Minzheng, demodata.AssistanceCertificate, demo.Widow(), "household_size",
+		false, 5)
 	shown := w.ask(counter, shows)
 	for i, state := range []exchange.LicenceState{exchange.LicenceSuspended, exchange.LicenceRevoked} {
 		_, err = holder.ChangeLicence(ctx, exchange.LicenceChange{ID: licence.ID, State: state, Reason: "review"})
@@ -379,7 +382,7 @@ func (w eventsWorld) awaitWebhooks() {
 		for _, d := range w.receiver.deliveries() {
 			got = append(got, d.event)
 		}
-		if want := w.all(w.Clients[demo.Zhujian]); !slices.Equal(got, want) {
+		if want := w.all(w.Clients[demodata.Zhujian]); !slices.Equal(got, want) {
 			return fmt.Errorf("got %v, want %v", got, want)
 		}
 		return nil
@@ -387,15 +390,15 @@ func (w eventsWorld) awaitWebhooks() {
 }
 
 func (w eventsWorld) withdrawNew() (id string) {
-	counter := w.Clients[demo.Zhujian]
-	q, _ := w.consent(counter, demo.Renshe, demo.InsuranceRecord, demo.Wife(), "status", false, 1)
+	counter := w.Clients[demodata.Zhujian]
+	q, _ := w.consent(counter, demodata.Renshe, demodata.InsuranceRecord, demo.Wife(), "status", false, 1)
 	_, err := counter.Withdraw(w.t.Context(), q.Authority, "", "moved")
 	w.must(err)
 	return q.Authority
 }
 
 func eventsDeadLetters(w eventsWorld) {
-	ctx, counter := w.t.Context(), w.Clients[demo.Zhujian]
+	ctx, counter := w.t.Context(), w.Clients[demodata.Zhujian]
 	w.receiver.rejects(exchange.EventAuthorityWithdrawn)
 	first, _, _ := w.withdrawNew(), w.withdrawNew(), w.withdrawNew()
 	var page exchange.DeadLetterPage
@@ -407,7 +410,7 @@ func eventsDeadLetters(w eventsWorld) {
 	if letter.Event.Ref != first || letter.Error != "HTTP status 422" {
 		w.t.Errorf("the first dead letter is %+v", letter)
 	}
-	_, metrics := w.Call(w.t, demo.Zhujian, "GET", "/metrics", "", nil)
+	_, metrics := w.Call(w.t, demodata.Zhujian, "GET", "/metrics", "", nil)
 	if !bytes.Contains(metrics, []byte("\nxinqiao_webhook_dead_letters 3\n")) {
 		w.t.Error("the metrics do not count three dead letters")
 	}
@@ -423,7 +426,7 @@ func eventsDeadLetters(w eventsWorld) {
 	}
 	w.receiver.rejects("")
 	w.must(counter.Redeliver(ctx, letter.Event.ID))
-	socket := admin.NewClient(w.Config(w.t, demo.Zhujian).Data)
+	socket := admin.NewClient(w.Config(w.t, demodata.Zhujian).Data)
 	settled, err := admin.SettleDeadLetters().Call(ctx, socket, admin.DeadLetterAct{System: "counter"})
 	left, listErr := admin.ListDeadLetters().Call(ctx, socket, "")
 	if err = cmp.Or(err, listErr); err != nil || settled.Count != 2 || len(left.DeadLetters) != 0 {
@@ -433,17 +436,18 @@ func eventsDeadLetters(w eventsWorld) {
 }
 
 func eventsStreamEnds(w eventsWorld) {
-	req, err := http.NewRequestWithContext(w.t.Context(), "GET", w.Site(demo.Zhujian).URL+"/api/v1/events/stream", nil)
+	req, err := http.NewRequestWithContext(w.t.Context(), "GET", w.Site(demodata.Zhujian).URL+"/api/v1/events/stream",
+		nil)
 	w.must(err)
 	req.Header.Set("Authorization", "Bearer token-of-other")
 	req.Header.Set("Last-Event-ID", w.all(w.system("other"))[0].Cursor)
 	res, err := w.HTTP.Do(req)
 	w.must(err)
 	defer res.Body.Close()
-	w.configure(demo.Zhujian, func(cfg *node.Config) {
-		cfg.Systems = slices.DeleteFunc(cfg.Systems, func(s node.System) bool { return s.Name == "other" })
+	w.configure(demodata.Zhujian, func(cfg *host.Config) {
+		cfg.Systems = slices.DeleteFunc(cfg.Systems, func(s host.System) bool { return s.Name == "other" })
 	})
-	_, err = w.Nodes[demo.Zhujian].ReloadSystems(w.t.Context())
+	_, err = w.Nodes[demodata.Zhujian].ReloadSystems(w.t.Context())
 	w.must(err)
 	if rest, err := io.ReadAll(res.Body); err != nil || !bytes.HasPrefix(rest, []byte(": keep-alive\nid: ")) {
 		w.t.Errorf("the stream ended with %q, %v", rest, err)
@@ -463,11 +467,11 @@ for (const secret of process.argv.slice(2)) {
 
 func eventsRotation(w eventsWorld) {
 	w.writeSecrets("not a secret")
-	if _, err := w.Nodes[demo.Zhujian].ReloadSystems(w.t.Context()); err == nil {
+	if _, err := w.Nodes[demodata.Zhujian].ReloadSystems(w.t.Context()); err == nil {
 		w.t.Error("a malformed secret was loaded")
 	}
 	w.writeSecrets(eventsSecret(2), eventsSecret(1))
-	change, err := w.Nodes[demo.Zhujian].ReloadSystems(w.t.Context())
+	change, err := w.Nodes[demodata.Zhujian].ReloadSystems(w.t.Context())
 	if err != nil || !slices.Equal(change.Changed, []string{"counter", "sms"}) {
 		w.t.Errorf("the reload reports %+v, %v", change, err)
 	}
@@ -497,11 +501,11 @@ func eventsRotation(w eventsWorld) {
 
 // eventsDeadlines starts two deadlines, and returns the test that lets them pass.
 func eventsDeadlines(w eventsWorld) func(eventsWorld) {
-	counter := w.Clients[demo.Zhujian]
-	q, _ := w.consent(counter, demo.Minzheng, demo.MarriageRecord, demo.Husband(), "spouse_name", false, 1)
+	counter := w.Clients[demodata.Zhujian]
+	q, _ := w.consent(counter, demodata.Minzheng, demodata.MarriageRecord, demo.Husband(), "spouse_name", false, 1)
 	a := w.ask(counter, q)
 	filed := w.fileCorrection(a)
-	w.await(w.Clients[demo.Minzheng], 1, exchange.EventCorrectionFiled, filed.ID)
+	w.await(w.Clients[demodata.Minzheng], 1, exchange.EventCorrectionFiled, filed.ID)
 	if w.count(counter, exchange.EventDisposalDue, a.ID) > 0 ||
 		w.count(counter, exchange.EventCorrectionOverdue, filed.ID) > 0 {
 		w.t.Error("an event came before its deadline")
@@ -510,6 +514,6 @@ func eventsDeadlines(w eventsWorld) func(eventsWorld) {
 		w.Skew.Store(int64(31 * 24 * time.Hour))
 		w.await(counter, 1, exchange.EventDisposalDue, a.ID)
 		w.await(counter, 1, exchange.EventCorrectionOverdue, filed.ID)
-		w.await(w.Clients[demo.Minzheng], 1, exchange.EventCorrectionOverdue, filed.ID)
+		w.await(w.Clients[demodata.Minzheng], 1, exchange.EventCorrectionOverdue, filed.ID)
 	}
 }

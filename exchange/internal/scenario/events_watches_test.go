@@ -14,7 +14,8 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/internal/server"
 	"xinqiao/exchange/rejudge"
@@ -24,12 +25,12 @@ import (
 )
 
 func eventsWatches(w eventsWorld) {
-	ctx, counter := w.t.Context(), w.Clients[demo.Zhujian]
+	ctx, counter := w.t.Context(), w.Clients[demodata.Zhujian]
 	insurance := func(periodic bool, reads uint32) (exchange.Question, string) {
-		return w.consent(counter, demo.Renshe, demo.InsuranceRecord, demo.Wife(), "status", periodic, reads)
+		return w.consent(counter, demodata.Renshe, demodata.InsuranceRecord, demo.Wife(), "status", periodic, reads)
 	}
 	once, _ := insurance(false, 5)
-	unruled, _ := w.consent(counter, demo.Minzheng, demo.MarriageRecord, demo.Wife(), "spouse_name", true, 5)
+	unruled, _ := w.consent(counter, demodata.Minzheng, demodata.MarriageRecord, demo.Wife(), "spouse_name", true, 5)
 	for code, q := range map[exchange.Code]exchange.Question{exchange.DenyAuthScope: once,
 		exchange.DenyField: unruled} {
 		_, err := counter.CreateWatch(ctx, client.NewKey(), q)
@@ -50,8 +51,8 @@ func eventsWatches(w eventsWorld) {
 		return watch
 	}
 	report := func(key string, s exchange.Subject, field exchange.Field) error {
-		return w.Clients[demo.Renshe].ReportChange(ctx, key,
-			exchange.ChangeReport{Item: demo.InsuranceRecord, Subject: s, Fields: []exchange.Field{field}})
+		return w.Clients[demodata.Renshe].ReportChange(ctx, key,
+			exchange.ChangeReport{Item: demodata.InsuranceRecord, Subject: s, Fields: []exchange.Field{field}})
 	}
 	lasting, withdrawn, cancelled, single := create(6), create(5), create(5), create(1)
 	if err := report("misspelt", demo.Wife(), "statsu"); !exchange.Is(err, exchange.Invalid) {
@@ -80,9 +81,9 @@ func eventsWatches(w eventsWorld) {
 		}
 	}
 	// Five changes were told. Any other entry, even a denial, would disclose a change.
-	w.Sync(w.t, demo.Gongan)
-	rows, _, err := w.Clients[demo.Gongan].Search(ctx, exchange.LedgerQuery{Kind: "access"})
-	rows = slices.DeleteFunc(rows, func(r exchange.LedgerRow) bool { return r.Holder != demo.Renshe })
+	w.Sync(w.t, demodata.Gongan)
+	rows, _, err := w.Clients[demodata.Gongan].Search(ctx, exchange.LedgerQuery{Kind: "access"})
+	rows = slices.DeleteFunc(rows, func(r exchange.LedgerRow) bool { return r.Holder != demodata.Renshe })
 	if err != nil || len(rows) != 5+1 { // and the denial of the watch on a consent for one fetch
 		w.t.Errorf("renshe has %d accesses, want 6: %v\n%+v", len(rows), err, rows)
 	}
@@ -91,10 +92,10 @@ func eventsWatches(w eventsWorld) {
 	eventsWatchEvidence(w, lasting.LastEntry)
 	eventsWatchErasure(w, lasting.LastEntry)
 
-	w.Stop(w.t, demo.Renshe)
+	w.Stop(w.t, demodata.Renshe)
 	late, err := counter.Later().Ask(ctx, client.NewKey(), once)
 	w.must(err)
-	w.Start(w.t, demo.Renshe)
+	w.Start(w.t, demodata.Renshe)
 	w.Ready(w.t)
 	w.must(report("change-3", demo.Wife(), "status"))
 	w.await(counter, 3, exchange.EventWatchChanged, lasting.ID)
@@ -103,7 +104,7 @@ func eventsWatches(w eventsWorld) {
 	// A restored holder drops a watch that was cancelled after its backup, and continues the others. The requester
 	// learns of one that the holder has lost, and that the others may have missed a change.
 	cancelled = create(5)
-	restore := backUp(w.t, w.Cluster, demo.Renshe)
+	restore := backUp(w.t, w.Cluster, demodata.Renshe)
 	must(counter.CancelWatch(ctx, cancelled.ID))(w.t)
 	w.must(report("change-4", demo.Wife(), "status"))
 	w.await(counter, 4, exchange.EventWatchChanged, lasting.ID)
@@ -135,9 +136,9 @@ func eventsWatches(w eventsWorld) {
 
 // eventsRestoredRequester has a restore lose a system's watch. It comes last, because the restore loses events too.
 func eventsRestoredRequester(w eventsWorld) {
-	counter := w.Clients[demo.Zhujian]
-	q, _ := w.consent(counter, demo.Renshe, demo.InsuranceRecord, demo.Wife(), "status", true, 5)
-	restore := backUp(w.t, w.Cluster, demo.Zhujian)
+	counter := w.Clients[demodata.Zhujian]
+	q, _ := w.consent(counter, demodata.Renshe, demodata.InsuranceRecord, demo.Wife(), "status", true, 5)
+	restore := backUp(w.t, w.Cluster, demodata.Zhujian)
 	lost := must(counter.CreateWatch(w.t.Context(), client.NewKey(), q))(w.t)
 	restore()
 	w.await(counter, 1, exchange.EventWatchEnded, lost.ID)
@@ -148,23 +149,23 @@ func eventsRestoredRequester(w eventsWorld) {
 
 // eventsWatchWithoutReporter checks that a watch is not active while no system of its holder can report a change.
 func eventsWatchWithoutReporter(w eventsWorld, insurance func(bool, uint32) (exchange.Question, string)) {
-	ctx, holder := w.t.Context(), w.Nodes[demo.Renshe]
-	before := must(os.ReadFile(w.Site(demo.Renshe).Config))(w.t)
-	w.configure(demo.Renshe, func(cfg *node.Config) {
+	ctx, holder := w.t.Context(), w.Nodes[demodata.Renshe]
+	before := must(os.ReadFile(w.Site(demodata.Renshe).Config))(w.t)
+	w.configure(demodata.Renshe, func(cfg *host.Config) {
 		for i, s := range cfg.Systems {
 			cfg.Systems[i].Scopes = slices.DeleteFunc(s.Scopes, func(s server.Scope) bool { return s == server.ScopeChange })
 		}
 	})
 	must(holder.ReloadSystems(ctx))(w.t)
 	q, _ := insurance(true, 5)
-	counter := w.Clients[demo.Zhujian]
+	counter := w.Clients[demodata.Zhujian]
 	_, err := counter.Once().CreateWatch(ctx, "unreported", q)
 	if e := exchange.AsError(err); e == nil || e.Code != exchange.CodeSource {
 		w.t.Errorf("a watch that nobody would report to: %v", err)
 	}
-	w.must(os.WriteFile(w.Site(demo.Renshe).Config, before, 0o600))
+	w.must(os.WriteFile(w.Site(demodata.Renshe).Config, before, 0o600))
 	for _, hold := range must(holder.ReloadSystems(ctx))(w.t).Holds {
-		must(admin.ConfirmRestoreHold().Call(ctx, w.Admin(w.t, demo.Renshe), hold.Name))(w.t)
+		must(admin.ConfirmRestoreHold().Call(ctx, w.Admin(w.t, demodata.Renshe), hold.Name))(w.t)
 	}
 	watch := must(counter.CreateWatch(ctx, "unreported", q))(w.t)
 	if watch.State != exchange.WatchActive {
@@ -176,7 +177,7 @@ func eventsWatchWithoutReporter(w eventsWorld, insurance func(bool, uint32) (exc
 func eventsWatchEvidence(w eventsWorld, index uint64) {
 	var file []byte
 	wait.For(w.t, "the access is cosigned", func() (err error) {
-		file, err = w.Clients[demo.Zhujian].Evidence(w.t.Context(), index)
+		file, err = w.Clients[demodata.Zhujian].Evidence(w.t.Context(), index)
 		return err
 	})
 	trustFile := filepath.Join(w.Dir, "trust.json")
@@ -196,7 +197,7 @@ func eventsWatchEvidence(w eventsWorld, index uint64) {
 // eventsWatchErasure checks that a watch's access has a notice of its own, which an erasure leaves until its delivery.
 func eventsWatchErasure(w eventsWorld, index uint64) {
 	notice := func() (found exchange.OwedNotice) {
-		list, _, err := w.Clients[demo.Zhujian].DueNotices(w.t.Context(), exchange.Page{Limit: 200})
+		list, _, err := w.Clients[demodata.Zhujian].DueNotices(w.t.Context(), exchange.Page{Limit: 200})
 		w.must(err)
 		if i := slices.IndexFunc(list, func(n exchange.OwedNotice) bool { return n.Receipt.Index == index }); i >= 0 {
 			found = list[i]
@@ -208,24 +209,24 @@ func eventsWatchErasure(w eventsWorld, index uint64) {
 		w.t.Fatalf("the notice is %+v", owed)
 	}
 	due := func() int {
-		_, metrics := w.Call(w.t, demo.Zhujian, "GET", "/metrics", "", nil)
+		_, metrics := w.Call(w.t, demodata.Zhujian, "GET", "/metrics", "", nil)
 		_, rest, _ := strings.Cut(string(metrics), "\nxinqiao_notices_undelivered{state=\"due\"} ")
 		n := -1
 		fmt.Sscan(rest, &n)
 		return n
 	}
-	list, _, err := w.Clients[demo.Zhujian].DueNotices(w.t.Context(), exchange.Page{Limit: 200})
+	list, _, err := w.Clients[demodata.Zhujian].DueNotices(w.t.Context(), exchange.Page{Limit: 200})
 	w.must(err)
 	wait.Until(w.t, "the notices are counted", func() bool { return due() == len(list) })
-	_, err = w.Erase(w.t, demo.Zhujian, index, ledger.EraseCourt)
+	_, err = w.Erase(w.t, demodata.Zhujian, index, ledger.EraseCourt)
 	w.must(err)
 	if kept := notice(); kept.ID != owed.ID {
 		w.t.Fatalf("after the erasure, the notice is %+v", kept)
 	}
 	delivery := exchange.Delivery{Channel: "sms", At: w.Now()}
-	_, err = w.Clients[demo.Zhujian].DeliverNotice(w.t.Context(), owed.ID, delivery)
+	_, err = w.Clients[demodata.Zhujian].DeliverNotice(w.t.Context(), owed.ID, delivery)
 	w.must(err)
-	if _, err = w.Clients[demo.Zhujian].DeliverNotice(w.t.Context(), owed.ID, delivery); !exchange.Is(err, exchange.NotFound) {
+	if _, err = w.Clients[demodata.Zhujian].DeliverNotice(w.t.Context(), owed.ID, delivery); !exchange.Is(err, exchange.NotFound) {
 		w.t.Errorf("the delivered notice of an erased access stays: %v", err)
 	}
 	wait.Until(w.t, "the notice is deleted", func() bool { return due() == len(list)-1 })

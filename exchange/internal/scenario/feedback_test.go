@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"xinqiao/crypto/canon"
-	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
@@ -23,8 +22,9 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/citizen/complaint"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
@@ -103,8 +103,8 @@ func (w feedbackWorld) console(t *testing.T, dept exchange.Dept) func(string, ur
 }
 
 func marriageQuestion(who exchange.Subject, number exchange.Case) exchange.Question {
-	return exchange.Question{Holder: demo.Minzheng, Item: demo.MarriageRecord, Subject: who, Case: number,
-		Matter: demo.StoryMatter, Purpose: demo.StoryPurpose, Operator: handler,
+	return exchange.Question{Holder: demodata.Minzheng, Item: demodata.MarriageRecord, Subject: who, Case: number,
+		Matter: demo.StoryMatter, Purpose: demodata.StoryPurpose, Operator: handler,
 		Views: []exchange.View{{Field: "marital_status", Mode: exchange.Value}}}
 }
 
@@ -122,9 +122,9 @@ func (v visitor) snoop(t *testing.T, by exchange.Dept, who exchange.Subject) (pa
 func TestPrivacyFeedback(t *testing.T) {
 	t.Parallel()
 	w := feedbackWorld{nodetest.NewWorkday(t)}
-	w.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Shuiwu)
+	w.Start(t, demodata.Gongan, demodata.Minzheng, demodata.Zhujian, demodata.Renshe, demodata.Shuiwu)
 	w.Ready(t)
-	w.PublishMatters(t, demo.Zhujian)
+	w.PublishMatters(t, demodata.Zhujian)
 	t.Run("cases and ratings", w.casesAndRatings)
 	t.Run("AT-24 the accused learns nothing", w.complaint)
 	t.Run("a complaint about the centre", w.sealedComplaint)
@@ -136,7 +136,7 @@ func TestPrivacyFeedback(t *testing.T) {
 }
 
 func (w feedbackWorld) casesAndRatings(t *testing.T) {
-	housing, centre := w.Clients[demo.Zhujian], w.Clients[demo.Renshe]
+	housing, centre := w.Clients[demodata.Zhujian], w.Clients[demodata.Renshe]
 	plan := demo.HousingPlan("ZJ-RATED-1")
 	filed := must(housing.SubmitCase(t.Context(), demo.SignOnPaper(must(housing.PlanCase(t.Context(), plan))(t))))(t)
 	must(housing.PlanCase(t.Context(), demo.HousingPlan("ZJ-DRAFT-1")))(t)
@@ -144,7 +144,7 @@ func (w feedbackWorld) casesAndRatings(t *testing.T) {
 
 	list := portalData[citizen.CaseList](t, wife, "/cases", nil)
 	if len(list.Cases) != 1 || list.Cases[0].Number != plan.Case ||
-		!slices.Equal(list.Silent, []exchange.Dept{demo.Weijian}) {
+		!slices.Equal(list.Silent, []exchange.Dept{demodata.Weijian}) {
 		t.Fatalf("the wife's cases: %+v", list)
 	}
 	path := "/cases/" + list.Cases[0].ID
@@ -178,7 +178,7 @@ func (w feedbackWorld) casesAndRatings(t *testing.T) {
 	}
 
 	id := w.lastEvent(t, exchange.EventFollowUpOpened)
-	w.console(t, demo.Renshe)("/console/complaints/"+id, url.Values{"upheld": {"no"}, "text": {"已整改"}})
+	w.console(t, demodata.Renshe)("/console/complaints/"+id, url.Values{"upheld": {"no"}, "text": {"已整改"}})
 	if a := portalData[rated](t, wife, path, nil).Rating.Answer; a == nil || a.Text != "已整改" {
 		t.Errorf("the follow-up ended with %+v", a)
 	}
@@ -192,7 +192,7 @@ func (w feedbackWorld) casesAndRatings(t *testing.T) {
 func (w feedbackWorld) lastEvent(t *testing.T, typ exchange.EventType) (ref string) {
 	t.Helper()
 	wait.Until(t, "the event "+string(typ), func() bool {
-		for _, e := range must(w.Clients[demo.Renshe].Events(t.Context(), exchange.Page{Limit: 200}))(t).Events {
+		for _, e := range must(w.Clients[demodata.Renshe].Events(t.Context(), exchange.Page{Limit: 200}))(t).Events {
 			if e.Type == typ {
 				ref = e.Ref
 			}
@@ -204,7 +204,7 @@ func (w feedbackWorld) lastEvent(t *testing.T, typ exchange.EventType) (ref stri
 
 func (w feedbackWorld) complaint(t *testing.T) {
 	wife := w.visit(t, demo.Wife())
-	path, _ := wife.snoop(t, demo.Zhujian, demo.Wife())
+	path, _ := wife.snoop(t, demodata.Zhujian, demo.Wife())
 	w.visit(t, demo.Husband()).refused(t, path, portalFields{"text": grievance}, http.StatusNotFound)
 	for text, status := range map[string]int{" ": http.StatusBadRequest, "a\u202eb": http.StatusBadRequest,
 		"I am " + demo.Wife().ID: http.StatusBadRequest, strings.Repeat("字", 1001): http.StatusRequestEntityTooLarge} {
@@ -212,19 +212,20 @@ func (w feedbackWorld) complaint(t *testing.T) {
 	}
 	filed := portalData[citizen.Complaint](t, wife, path, portalFields{"text": grievance})
 	wife.refused(t, path, portalFields{"text": grievance}, http.StatusConflict)
-	if filed.Department != demo.Zhujian || filed.Due.Sub(nodetest.Now()) < citizen.ComplaintDays*24*time.Hour ||
+	if filed.Department != demodata.Zhujian || filed.Due.Sub(nodetest.Now()) < citizen.ComplaintDays*24*time.Hour ||
 		w.lastEvent(t, exchange.EventComplaintFiled) != filed.ID {
 		t.Errorf("filed %+v", filed)
 	}
 
 	page := "/console/complaints/" + filed.ID
-	accused, centre := w.console(t, demo.Zhujian), w.console(t, demo.Renshe)
+	accused, centre := w.console(t, demodata.Zhujian), w.console(t, demodata.Renshe)
 	if status, _ := accused(page, nil); status != http.StatusNotFound {
 		t.Errorf("the accused's console shows the complaint: %d", status)
 	}
-	_, err := w.Clients[demo.Zhujian].Feedback(t.Context(), filed.ID)
+	_, err := w.Clients[demodata.Zhujian].Feedback(t.Context(), filed.ID)
 	wantError(t, err, exchange.CodeNotFound, "")
-	if countEvents(t, w.Clients[demo.Zhujian], exchange.EventComplaintFiled, filed.ID) > 0 || len(w.statements(t)) > 0 {
+	if countEvents(t, w.Clients[demodata.Zhujian], exchange.EventComplaintFiled, filed.ID) > 0 ||
+		len(w.statements(t)) > 0 {
 		t.Error("the accused can tell when the complaint was filed")
 	}
 	if _, shown := centre(page, nil); !strings.Contains(shown, grievance) || strings.Contains(shown, demo.Wife().ID) {
@@ -242,7 +243,7 @@ func (w feedbackWorld) complaint(t *testing.T) {
 	if len(got) != 1 || got[0].Answer == nil || !got[0].Answer.Upheld || got[0].Answer.Text != "属实" {
 		t.Errorf("the wife reads %+v", got)
 	}
-	status, body := w.Call(t, demo.Renshe, http.MethodGet,
+	status, body := w.Call(t, demodata.Renshe, http.MethodGet,
 		"/api/v1/feedback/"+w.lastEvent(t, exchange.EventComplaintAnswered), "", nil)
 	if checkSchema(t, "FeedbackNotice", body); status != http.StatusOK ||
 		!bytes.Contains(body, []byte(demo.Wife().ID)) {
@@ -259,9 +260,9 @@ func (w feedbackWorld) keysIn(t *testing.T, dir string) *keyring.Keyring {
 
 func (w feedbackWorld) sealedComplaint(t *testing.T) {
 	husband := w.visit(t, demo.Husband())
-	path, index := husband.snoop(t, demo.Renshe, demo.Husband())
+	path, index := husband.snoop(t, demodata.Renshe, demo.Husband())
 	filed := portalData[citizen.Complaint](t, husband, path, portalFields{"text": grievance})
-	centre, page := w.console(t, demo.Renshe), "/console/complaints/"+filed.ID
+	centre, page := w.console(t, demodata.Renshe), "/console/complaints/"+filed.ID
 	if _, shown := centre(page, nil); !filed.ToAuthority || strings.Contains(shown, grievance) ||
 		strings.Contains(shown, "/console/entries/") {
 		t.Errorf("the centre sees of %+v:\n%s", filed, shown)
@@ -269,22 +270,21 @@ func (w feedbackWorld) sealedComplaint(t *testing.T) {
 	if status, _ := centre(page, url.Values{"upheld": {"no"}, "text": {"不属实"}}); status != http.StatusForbidden {
 		t.Errorf("the centre answers for itself: %d", status)
 	}
-	_, err := w.Clients[demo.Renshe].Feedback(t.Context(), filed.ID)
+	_, err := w.Clients[demodata.Renshe].Feedback(t.Context(), filed.ID)
 	wantError(t, err, exchange.CodeNotFound, "")
 
-	socket, dir := w.Admin(t, demo.Renshe), filepath.Join(w.Dir, "authority")
+	socket, dir := w.Admin(t, demodata.Renshe), filepath.Join(w.Dir, "authority")
 	sealed := must(admin.ExportComplaints().Call(t.Context(), socket, admin.None{}))(t)
-	authority, own := w.keysIn(t, dir), w.keysIn(t, w.NodeDir(demo.Renshe))
-	encCert := must(cert.DecodeChain(must(os.ReadFile(filepath.Join(dir, "enc.pem")))(t)))(t)
-	opened := must(node.OpenComplaint(gm.Emmansun(), encCert, authority, sealed[0]))(t)
+	authority, own := w.keysIn(t, dir), w.keysIn(t, w.NodeDir(demodata.Renshe))
+	opened := must(complaint.Open(gm.Emmansun(), authority, sealed[0]))(t)
 	if len(sealed) != 1 || opened.Subject != demo.Husband() || opened.Entry != index || opened.Text != grievance {
 		t.Errorf("the authority reads %+v of %d", opened, len(sealed))
 	}
-	if _, err := node.OpenComplaint(gm.Emmansun(), encCert, own, sealed[0]); err == nil {
+	if _, err := complaint.Open(gm.Emmansun(), own, sealed[0]); err == nil {
 		t.Error("the centre's key opens the complaint")
 	}
 	submit := func(key *keyring.Keyring) error {
-		signed := must(node.AnswerComplaint(key, filed.ID, false, "已核查"))(t)
+		signed := must(complaint.SignAnswer(key, filed.ID, false, "已核查"))(t)
 		_, err := admin.SubmitComplaintAnswer().Call(t.Context(), socket, signed)
 		return err
 	}
@@ -299,7 +299,7 @@ func (w feedbackWorld) sealedComplaint(t *testing.T) {
 
 func (w feedbackWorld) quota(t *testing.T) {
 	wife := w.visit(t, demo.Wife())
-	wife.snoop(t, demo.Zhujian, demo.Wife())
+	wife.snoop(t, demodata.Zhujian, demo.Wife())
 	accesses := portalData[citizen.AccessList](t, wife, "/accesses", nil).Accesses
 	for i, a := range accesses[:citizen.MaxOpenComplaints+1] {
 		want := http.StatusOK
@@ -311,7 +311,7 @@ func (w feedbackWorld) quota(t *testing.T) {
 }
 
 func (w feedbackWorld) consents(t *testing.T) {
-	housing, elder := w.Clients[demo.Zhujian], w.visit(t, demo.Elder())
+	housing, elder := w.Clients[demodata.Zhujian], w.visit(t, demo.Elder())
 	register := func(number exchange.Case) exchange.Question {
 		q := marriageQuestion(demo.Elder(), number)
 		q.Authority = must(housing.Register(t.Context(), client.NewKey(), subjectsConsent(q)))(t).ID
@@ -347,7 +347,7 @@ func (w feedbackWorld) consents(t *testing.T) {
 	}
 	wantListed(1, deferred, used, unused)
 
-	w.Stop(t, demo.Zhujian)
+	w.Stop(t, demodata.Zhujian)
 	for _, dept := range w.Running() { // it may have been the leader
 		wait.For(t, "an audited read at "+string(dept), func() error {
 			_, _, err := w.Clients[dept].Search(t.Context(), exchange.LedgerQuery{Case: "ZJ-USED"})
@@ -358,7 +358,7 @@ func (w feedbackWorld) consents(t *testing.T) {
 	elder.refused(t, withdrawal(deferred), portalFields{}, http.StatusServiceUnavailable)
 	w.duringOutage(t, elder, withdrawal(deferred))
 	portalData[citizen.Consent](t, elder, withdrawal(used), portalFields{})
-	w.Start(t, demo.Zhujian)
+	w.Start(t, demodata.Zhujian)
 	w.Ready(t)
 	if a := ask(used); !subjectsDenied(a, exchange.DenyWithdrawn) {
 		t.Errorf("after the withdrawal at the provider: %v %v", a.Outcome, a.Reasons)
@@ -380,8 +380,8 @@ func (w feedbackWorld) duringOutage(t *testing.T, v visitor, withdrawal string) 
 			}
 		}
 	}
-	_, page := w.console(t, demo.Renshe)("/console/complaints/"+w.lastEvent(t, exchange.EventComplaintFiled),
-		url.Values{"to": {string(demo.Zhujian)}, "text": {grievance}})
+	_, page := w.console(t, demodata.Renshe)("/console/complaints/"+w.lastEvent(t, exchange.EventComplaintFiled),
+		url.Values{"to": {string(demodata.Zhujian)}, "text": {grievance}})
 	if !strings.Contains(page, "正在发送") {
 		t.Errorf("after a question to a node that is down:\n%s", page)
 	}
@@ -400,9 +400,9 @@ func (w feedbackWorld) lostComplaint(t *testing.T) {
 		return got
 	}
 	before := list()
-	restore := backUp(t, w.Cluster, demo.Renshe)
+	restore := backUp(t, w.Cluster, demodata.Renshe)
 	v := w.visit(t, demo.Wife())
-	path, _ := v.snoop(t, demo.Zhujian, demo.Wife())
+	path, _ := v.snoop(t, demodata.Zhujian, demo.Wife())
 	filed := portalData[citizen.Complaint](t, v, path, portalFields{"text": grievance}).Filed
 	restore()
 	after := list()
@@ -414,8 +414,8 @@ func (w feedbackWorld) lostComplaint(t *testing.T) {
 
 func (w feedbackWorld) statements(t *testing.T) (list []ledger.Statement) {
 	t.Helper()
-	w.Sync(t, demo.Zhujian)
-	accused := w.Clients[demo.Zhujian]
+	w.Sync(t, demodata.Zhujian)
+	accused := w.Clients[demodata.Zhujian]
 	rows, _, err := accused.Search(t.Context(), exchange.LedgerQuery{Kind: "statement"})
 	for _, row := range must(rows, err)(t) {
 		_, e, err := ledger.DecodeLeaf(must(accused.Proof(t.Context(), row.Index))(t).Leaf)
@@ -429,11 +429,11 @@ func (w feedbackWorld) statements(t *testing.T) (list []ledger.Statement) {
 func (w feedbackWorld) deadlinesAndStatements(t *testing.T) {
 	open := portalData[[]citizen.Complaint](t, w.visit(t, demo.Wife()), "/complaints", nil)[0]
 	w.Skew.Store(int64(open.Due.Sub(nodetest.Now()) + time.Hour))
-	n := must(w.Clients[demo.Renshe].Feedback(t.Context(), w.lastEvent(t, exchange.EventComplaintOverdue)))(t)
+	n := must(w.Clients[demodata.Renshe].Feedback(t.Context(), w.lastEvent(t, exchange.EventComplaintOverdue)))(t)
 	if n.State != "overdue" || n.Subject != demo.Wife() {
 		t.Errorf("the gateway learns %+v", n)
 	}
-	accused := w.console(t, demo.Zhujian)
+	accused := w.console(t, demodata.Zhujian)
 	wait.Until(t, "the question that was asked during the outage", func() bool {
 		_, today := accused("/console/", nil)
 		return strings.Contains(today, "问询")
@@ -449,7 +449,8 @@ func (w feedbackWorld) deadlinesAndStatements(t *testing.T) {
 			outcomes[public.Department] = public.Upheld
 		}
 	}
-	if len(commitments) != filed || len(outcomes) != closed || !outcomes[demo.Zhujian] || outcomes[demo.Renshe] {
+	if len(commitments) != filed || len(outcomes) != closed || !outcomes[demodata.Zhujian] ||
+		outcomes[demodata.Renshe] {
 		t.Errorf("%d complaints, closed with %v", len(commitments), outcomes)
 	}
 }

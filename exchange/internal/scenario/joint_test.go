@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
@@ -32,8 +33,8 @@ func TestPrivacyJointCases(t *testing.T) {
 	c := nodetest.NewWorkday(t)
 	c.Start(t, c.All()...)
 	c.Ready(t)
-	c.PublishMatters(t, demo.Weijian)
-	lead := counter{c, c.Clients[demo.Weijian].In("en")}
+	c.PublishMatters(t, demodata.Weijian)
+	lead := counter{c, c.Clients[demodata.Weijian].In("en")}
 	t.Run("AT-3 four departments and one form", lead.fourDepartments)
 	t.Run("AT-3 an optional recipient is refused", lead.refusedRecipient)
 	t.Run("withdrawal and rejection", lead.withdrawalAndRejection)
@@ -41,7 +42,7 @@ func TestPrivacyJointCases(t *testing.T) {
 	t.Run("a referral is withdrawn after its step", lead.withdrawnAfterStep)
 	t.Run("the father is listed first", lead.fatherFirst)
 	t.Run("a guardian is blocked before a referral arrives", lead.blockedOnTheWay)
-	housing := counter{c, c.Clients[demo.Zhujian].In("en")}
+	housing := counter{c, c.Clients[demodata.Zhujian].In("en")}
 	t.Run("a register confirms the signer once, fails, and blocks her", housing.registeredSigner)
 	t.Run("an heir", housing.heir)
 	t.Run("a wrong name holds every department", lead.jointName)
@@ -144,53 +145,54 @@ func (c counter) fourDepartments(t *testing.T) {
 		t.Fatalf("at the lead: %+v", got)
 	}
 	c.Sync(t, c.Running()...)
-	for _, dept := range []exchange.Dept{demo.Gongan, demo.Renshe, demo.Shuiwu} {
-		id := lineOf(t, got.Parties[1], cases.MainLine, demo.Weijian, dept).Authority
+	for _, dept := range []exchange.Dept{demodata.Gongan, demodata.Renshe, demodata.Shuiwu} {
+		id := lineOf(t, got.Parties[1], cases.MainLine, demodata.Weijian, dept).Authority
 		if info := must(c.Clients[dept].Authority(t.Context(),
 			id))(t); info.Grantee != dept || info.State != "active" ||
 			info.Receipt.Author != dept || info.Reads != 0 {
 			t.Errorf("the consent for %s is %+v", dept, info)
 		}
 	}
-	_, err := b.report(t, demo.Gongan, cases.Report{Step: "registration", State: cases.Accepted})
+	_, err := b.report(t, demodata.Gongan, cases.Report{Step: "registration", State: cases.Accepted})
 	wantError(t, err, exchange.CodeCaseState, "")
-	b.approve(t, demo.Weijian, "certificate")
+	b.approve(t, demodata.Weijian, "certificate")
 
-	police := b.accept(t, demo.Gongan, "registration")
+	police := b.accept(t, demodata.Gongan, "registration")
 	if !police.Ready || len(police.Needs) != 2 || len(police.Steps) != 1 || fieldOf(t, police, "mother",
 		"phone").Value != canaryPhone ||
-		countEvents(t, c.Clients[demo.Gongan], exchange.EventCaseReferred, police.ID) != 1 {
+		countEvents(t, c.Clients[demodata.Gongan], exchange.EventCaseReferred, police.ID) != 1 {
 		t.Errorf("at the police: %+v", police)
 	}
-	counter{c.Cluster, c.Clients[demo.Gongan]}.wantCertified(t, police, 0, police.Needs[0].Item, police.Needs[1].Item)
+	counter{c.Cluster, c.Clients[demodata.Gongan]}.wantCertified(t, police, 0, police.Needs[0].Item,
+		police.Needs[1].Item)
 	must(c.UpdateCase(t.Context(), b.id,
 		cases.Update{Form: []cases.FormValue{{Party: "child", Field: "address", Value: "示例路1号"}}}))(t)
-	if f := fieldOf(t, must(c.Clients[demo.Gongan].Case(t.Context(), police.ID))(t), "child",
+	if f := fieldOf(t, must(c.Clients[demodata.Gongan].Case(t.Context(), police.ID))(t), "child",
 		"address"); f.Value != "示例路1号" {
 		t.Errorf("the police has the address %+v", f)
 	}
-	b.approve(t, demo.Gongan, "registration")
-	if tax := b.accept(t, demo.Shuiwu, "deduction"); !tax.Ready || len(tax.Form) != 0 {
+	b.approve(t, demodata.Gongan, "registration")
+	if tax := b.accept(t, demodata.Shuiwu, "deduction"); !tax.Ready || len(tax.Form) != 0 {
 		t.Errorf("the tax office is not ready, or has fields of other departments: %+v", tax)
 	}
-	b.accept(t, demo.Renshe, "insurance")
+	b.accept(t, demodata.Renshe, "insurance")
 	approval := cases.Closing{Operator: handler, Result: cases.Approved}
 	_, early := c.DecideCase(t.Context(), b.id, approval)
 	wantError(t, early, exchange.CodeCaseState, "")
-	b.approve(t, demo.Shuiwu, "deduction")
-	b.approve(t, demo.Renshe, "insurance")
-	rows := accessesIn(t, c.Cluster, demo.Weijian, b.number)
+	b.approve(t, demodata.Shuiwu, "deduction")
+	b.approve(t, demodata.Renshe, "insurance")
+	rows := accessesIn(t, c.Cluster, demodata.Weijian, b.number)
 	if own := slices.DeleteFunc(rows,
-		func(r exchange.LedgerRow) bool { return r.Requester != demo.Weijian }); len(own) != 1 {
+		func(r exchange.LedgerRow) bool { return r.Requester != demodata.Weijian }); len(own) != 1 {
 		t.Errorf("the lead has made %d requests, want only its own", len(own))
 	}
 
 	closed := must(c.DecideCase(t.Context(), b.id, approval))(t)
-	if b.at(t, demo.Gongan) != "" || b.at(t, demo.Renshe) != "" {
+	if b.at(t, demodata.Gongan) != "" || b.at(t, demodata.Renshe) != "" {
 		t.Error("a department's case is open after the lead has closed")
 	}
-	wantClosed(t, "a referred department", c.onDuty(t, demo.Renshe, demo.Husband(), b.number)())
-	_, body := c.Call(t, demo.Weijian, http.MethodGet, "/api/v1/cases/"+b.id, "", nil)
+	wantClosed(t, "a referred department", c.onDuty(t, demodata.Renshe, demo.Husband(), b.number)())
+	_, body := c.Call(t, demodata.Weijian, http.MethodGet, "/api/v1/cases/"+b.id, "", nil)
 	checkSchema(t, "CaseReport", body)
 	for i, l := range closed.History[1:] {
 		previous := gm.Emmansun().Sum(closed.History[i].Signed)
@@ -203,21 +205,21 @@ func (c counter) fourDepartments(t *testing.T) {
 func (c counter) refusedRecipient(t *testing.T) {
 	b, got := c.apply(t, "WJ-CASE-2", func(draft cases.Case, a *cases.Application) {
 		all := slices.Clone(a.Sheets[0].Agreed)
-		untick(&a.Sheets[0], lineOf(t, draft.Parties[0], cases.ReferralLine, demo.Weijian, demo.Gongan))
+		untick(&a.Sheets[0], lineOf(t, draft.Parties[0], cases.ReferralLine, demodata.Weijian, demodata.Gongan))
 		_, err := c.SubmitCase(t.Context(), *a)
 		wantError(t, err, exchange.CodeField, "/sheets")
 		a.Sheets[0].Agreed = all
-		untick(&a.Sheets[0], lineOf(t, draft.Parties[0], cases.ReferralLine, demo.Weijian, demo.Shuiwu))
+		untick(&a.Sheets[0], lineOf(t, draft.Parties[0], cases.ReferralLine, demodata.Weijian, demodata.Shuiwu))
 	})
-	if l := lineOf(t, got.Parties[1], cases.MainLine, demo.Weijian, demo.Shuiwu); b.at(t,
-		demo.Shuiwu) != "" || l.Authority != "" {
+	if l := lineOf(t, got.Parties[1], cases.MainLine, demodata.Weijian, demodata.Shuiwu); b.at(t,
+		demodata.Shuiwu) != "" || l.Authority != "" {
 		t.Errorf("the refused department has a referral or a consent: %+v", l)
 	}
-	b.approve(t, demo.Weijian, "certificate")
-	b.accept(t, demo.Gongan, "registration")
-	b.approve(t, demo.Gongan, "registration")
-	b.accept(t, demo.Renshe, "insurance")
-	b.approve(t, demo.Renshe, "insurance")
+	b.approve(t, demodata.Weijian, "certificate")
+	b.accept(t, demodata.Gongan, "registration")
+	b.approve(t, demodata.Gongan, "registration")
+	b.accept(t, demodata.Renshe, "insurance")
+	b.approve(t, demodata.Renshe, "insurance")
 	b.wantStep(t, "deduction", cases.Skipped)
 }
 
@@ -232,33 +234,33 @@ func (c counter) withdrawalAndRejection(t *testing.T) {
 			t.Errorf("the consent for %s is %s", dept, info.State)
 		}
 	}
-	marriage := lineOf(t, got.Parties[0], cases.MainLine, demo.Minzheng, demo.Gongan)
+	marriage := lineOf(t, got.Parties[0], cases.MainLine, demodata.Minzheng, demodata.Gongan)
 	withdraw(0, marriage)
-	wantState(demo.Gongan, marriage)
-	withdraw(0, lineOf(t, got.Parties[0], cases.ReferralLine, demo.Weijian, demo.Shuiwu))
-	wantState(demo.Shuiwu, lineOf(t, got.Parties[1], cases.MainLine, demo.Weijian, demo.Shuiwu))
+	wantState(demodata.Gongan, marriage)
+	withdraw(0, lineOf(t, got.Parties[0], cases.ReferralLine, demodata.Weijian, demodata.Shuiwu))
+	wantState(demodata.Shuiwu, lineOf(t, got.Parties[1], cases.MainLine, demodata.Weijian, demodata.Shuiwu))
 	b.wantStep(t, "deduction", cases.Cancelled)
 
-	b.approve(t, demo.Weijian, "certificate")
-	police := b.accept(t, demo.Gongan, "registration")
+	b.approve(t, demodata.Weijian, "certificate")
+	police := b.accept(t, demodata.Gongan, "registration")
 	wantNeed(t, police, "mother", "marriage", cases.Declined, "withdrawn")
 	wantNeed(t, police, "child", "birth", cases.Fetched, "")
 	rejection := cases.Report{Step: "registration", State: cases.Decided, Result: cases.Rejected,
 		Reason: demo.Wife().ID + " 不符"}
-	_, err := b.report(t, demo.Gongan, rejection)
+	_, err := b.report(t, demodata.Gongan, rejection)
 	wantError(t, err, exchange.CodeField, "/reason")
 	rejection.Reason = "材料不全"
-	must(b.report(t, demo.Gongan, rejection))(t)
+	must(b.report(t, demodata.Gongan, rejection))(t)
 	b.wantStep(t, "insurance", cases.Cancelled)
 	wait.Until(t,
-		"the department of the cancelled step closes its case", func() bool { return b.at(t, demo.Renshe) == "" })
+		"the department of the cancelled step closes its case", func() bool { return b.at(t, demodata.Renshe) == "" })
 }
 
 func (c counter) progress(t *testing.T) {
 	b, _ := c.apply(t, "WJ-CASE-4", nil)
 	lookUp := func(number exchange.Case, who exchange.Subject) string {
 		body := fmt.Sprintf(`{"case":%q,"subject":{"kind":"person","id":%q}}`, number, who.ID)
-		status, reply := c.Call(t, demo.Weijian, http.MethodPost, "/api/v1/cases/search", "", []byte(body),
+		status, reply := c.Call(t, demodata.Weijian, http.MethodPost, "/api/v1/cases/search", "", []byte(body),
 			"Traceparent", "00-"+strings.Repeat("1", 32)+"-1111111111111111-01")
 		if status == http.StatusOK {
 			checkSchema(t, "CaseProgress", reply)
@@ -274,28 +276,30 @@ func (c counter) progress(t *testing.T) {
 		t.Errorf("the applicant's view has another party's data: %s", own)
 	}
 
-	b.approve(t, demo.Weijian, "certificate")
-	b.accept(t, demo.Gongan, "registration")
-	b.approve(t, demo.Gongan, "registration")
-	b.accept(t, demo.Renshe, "insurance")
-	must(b.report(t, demo.Renshe, cases.Report{Step: "insurance", State: cases.SupplementNeeded, Reason: "请补交照片"}))(t)
+	b.approve(t, demodata.Weijian, "certificate")
+	b.accept(t, demodata.Gongan, "registration")
+	b.approve(t, demodata.Gongan, "registration")
+	b.accept(t, demodata.Renshe, "insurance")
+	must(b.report(t, demodata.Renshe, cases.Report{Step: "insurance", State: cases.SupplementNeeded,
+		Reason: "请补交照片"}))(t)
 	paused := b.wantStep(t, "insurance", cases.SupplementNeeded)
 
 	c.Skew.Add(int64(paused.Due.Sub(nodetest.Now()) + time.Hour))
 	wait.Until(t, "the lead reports the late step", func() bool {
 		return countEvents(t, c.Client, exchange.EventCaseOverdue, b.id) == 1
 	})
-	must(b.report(t, demo.Shuiwu, cases.Report{Step: "deduction", State: cases.Overdue, Reason: "系统升级"}))(t)
+	must(b.report(t, demodata.Shuiwu, cases.Report{Step: "deduction", State: cases.Overdue, Reason: "系统升级"}))(t)
 	if late := b.wantStep(t,
-		"deduction", cases.Referred); !late.Overdue || late.Department != demo.Shuiwu || late.OverdueReason != "系统升级" {
+		"deduction", cases.Referred); !late.Overdue || late.Department != demodata.Shuiwu ||
+		late.OverdueReason != "系统升级" {
 		t.Errorf("the late step is %+v", late)
 	}
-	must(b.report(t, demo.Renshe, cases.Report{Step: "insurance", State: cases.Accepted}))(t)
+	must(b.report(t, demodata.Renshe, cases.Report{Step: "insurance", State: cases.Accepted}))(t)
 	if resumed := b.wantStep(t,
 		"insurance", cases.Accepted); resumed.Overdue || !resumed.Due.After(paused.Due) || paused.Reason != "请补交照片" {
 		t.Errorf("the step that waited for the applicant was %+v, and is %+v", paused, resumed)
 	}
-	if countEvents(t, c.Clients[demo.Renshe], exchange.EventCaseOverdue, b.at(t, demo.Renshe)) > 0 {
+	if countEvents(t, c.Clients[demodata.Renshe], exchange.EventCaseOverdue, b.at(t, demodata.Renshe)) > 0 {
 		t.Error("the department was told that it is late, although the step was paused")
 	}
 	c.checkAnchor(t, c.await(t, b.id, "the history is anchored", func(c cases.Case) bool { return c.Anchor != nil }))

@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/rejudge"
@@ -49,8 +50,8 @@ func listsOpen(t *testing.T, c *nodetest.Cluster, requester, holder exchange.Dep
 	params exchange.Params, views ...exchange.View) listsCase {
 	t.Helper()
 	q := exchange.Question{Holder: holder, Item: item, Subject: s, Views: views, Params: params, Operator: "op-0417",
-		Purpose: demo.StoryPurpose, Matter: demo.StoryMatter, Case: exchange.Case("L-" + client.NewKey()[:8])}
-	if requester != demo.Zhujian {
+		Purpose: demodata.StoryPurpose, Matter: demo.StoryMatter, Case: exchange.Case("L-" + client.NewKey()[:8])}
+	if requester != demodata.Zhujian {
 		q.Purpose, q.Matter = "social-subsidy", "000714003000"
 	}
 	form := exchange.ConsentForm{Channel: "authenticated", Evidence: demo.NewScan(),
@@ -122,8 +123,9 @@ func TestPrivacyOfLists(t *testing.T) {
 	t.Parallel()
 	year := exchange.MonthOf(nodetest.Now()).Year()
 	c := nodetest.NewWorkday(t)
-	listsEditItem(t, c, demo.Renshe, demo.Contributions, func(item *exchange.CatalogueItem) { item.Rows.Max = 23 })
-	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Shuiwu)
+	listsEditItem(t, c, demodata.Renshe, demodata.Contributions,
+		func(item *exchange.CatalogueItem) { item.Rows.Max = 23 })
+	c.Start(t, demodata.Gongan, demodata.Minzheng, demodata.Zhujian, demodata.Renshe, demodata.Shuiwu)
 	c.Ready(t)
 	var canaries []string
 	t.Run("homes", func(t *testing.T) { canaries = append(canaries, listsHomes(t, c)) })
@@ -146,22 +148,22 @@ func TestPrivacyOfLists(t *testing.T) {
 func listsHomes(t *testing.T, c *nodetest.Cluster) (canary string) {
 	none, number := listsPredicate("property_no", "count(property_no)<=0"), listsValue("property_no")
 	homes := func(requester exchange.Dept, s exchange.Subject, views ...exchange.View) listsCase {
-		return listsOpen(t, c, requester, demo.Zhujian, demo.Properties, s, nil, views...)
+		return listsOpen(t, c, requester, demodata.Zhujian, demodata.Properties, s, nil, views...)
 	}
-	homes(demo.Renshe, demo.Wife(), none).want("allowed true")
-	homes(demo.Renshe, demo.Elder(), none).want("allowed false")
-	homes(demo.Renshe, demo.Elder(),
+	homes(demodata.Renshe, demo.Wife(), none).want("allowed true")
+	homes(demodata.Renshe, demo.Elder(), none).want("allowed false")
+	homes(demodata.Renshe, demo.Elder(),
 		number).want("denied XQ-DENY-FIELD property_no value XQ-DENY-GRANT-SCOPE property_no value")
-	homes(demo.Minzheng, demo.Husband(), number).want("no_record")
-	homeless := homes(demo.Minzheng, demo.Husband(), number, none)
+	homes(demodata.Minzheng, demo.Husband(), number).want("no_record")
+	homeless := homes(demodata.Minzheng, demo.Husband(), number, none)
 	homeless.certify(c, homeless.want("allowed true rows=0"), "no valid record", "Count ≤ 0: yes")
-	history := listsOpen(t, c, demo.Zhujian, demo.Minzheng, demo.MarriageHistory, demo.Wife(), nil,
+	history := listsOpen(t, c, demodata.Zhujian, demodata.Minzheng, demodata.MarriageHistory, demo.Wife(), nil,
 		listsValue("spouse_name"))
 	if a := history.want("allowed rows=1"); a.Rows[0].Fields[0].Value != demo.HusbandName {
 		t.Errorf("married to %v", a.Rows)
 	}
 
-	owner := homes(demo.Minzheng, demo.Elder(), number, listsPredicate("area_sqm", "sum(area_sqm)<=60"))
+	owner := homes(demodata.Minzheng, demo.Elder(), number, listsPredicate("area_sqm", "sum(area_sqm)<=60"))
 	a := owner.want("allowed false rows=2")
 	owner.certify(c, a, "(2 of 2)", a.Rows[1].Fields[0].Value, "Sum ≤ 60: no")
 	again, err := owner.api.Answer(t.Context(), a.ID)
@@ -175,7 +177,8 @@ func listsHomes(t *testing.T, c *nodetest.Cluster) (canary string) {
 func listsContributions(t *testing.T, c *nodetest.Cluster) (canary string) {
 	now := exchange.MonthOf(c.Now())
 	year := listsPredicate("month", "count(month)>=12")
-	l := listsOpen(t, c, demo.Zhujian, demo.Renshe, demo.Contributions, demo.Wife(), listsMonths(now-30, now-1),
+	l := listsOpen(t, c, demodata.Zhujian, demodata.Renshe, demodata.Contributions, demo.Wife(),
+		listsMonths(now-30, now-1),
 		listsValue("month"), listsValue("employer_name"), year, listsPredicate("amount", "sum(amount)>=12000"))
 	if period, _ := (exchange.CatalogueItem{}).DescribeParams(l.q.Params); !strings.Contains(l.shown,
 		strings.TrimPrefix(period, "months")) ||
@@ -205,7 +208,8 @@ func listsContributions(t *testing.T, c *nodetest.Cluster) (canary string) {
 	// Each period is another guess, so nobody finds the month in which a count changes.
 	views := []exchange.View{year, listsPredicate("month", "count(month)>=24"),
 		listsPredicate("amount", "sum(amount)>=6000")}
-	l = listsOpen(t, c, demo.Zhujian, demo.Renshe, demo.Contributions, demo.Husband(), listsMonths(now-24, now-1),
+	l = listsOpen(t, c, demodata.Zhujian, demodata.Renshe, demodata.Contributions, demo.Husband(),
+		listsMonths(now-24, now-1),
 		views...)
 	for back := range exchange.Month(4) { // the law allows 12 guesses
 		l.q.Params = listsMonths(now-1-back, now-1)
@@ -222,7 +226,7 @@ func listsProve(t *testing.T, c *nodetest.Cluster, answers ...exchange.Answer) {
 	for _, a := range answers {
 		indices = append(indices, a.Receipt.Index)
 	}
-	evidence, err := c.Clients[demo.Zhujian].Evidence(t.Context(), indices...)
+	evidence, err := c.Clients[demodata.Zhujian].Evidence(t.Context(), indices...)
 	listsMust(t, err)
 	trustFile := filepath.Join(c.Dir, "trust.json")
 	trust, err := os.ReadFile(trustFile)
@@ -239,21 +243,22 @@ func listsProve(t *testing.T, c *nodetest.Cluster, answers ...exchange.Answer) {
 func listsTaxYear(t *testing.T, c *nodetest.Cluster, this int) {
 	for year, want := range map[int]string{this - 1: "allowed true", this + 1: "no_record",
 		this - 5: "denied XQ-DENY-PARAM year"} {
-		listsOpen(t, c, demo.Zhujian, demo.Shuiwu, demo.AnnualIncome, demo.Wife(),
+		listsOpen(t, c, demodata.Zhujian, demodata.Shuiwu, demodata.AnnualIncome, demo.Wife(),
 			exchange.Params{"year": fmt.Sprint(year)},
 			listsPredicate("taxable_income", "taxable_income<=60000")).want(want)
 	}
 }
 
 func listsLicences(t *testing.T, c *nodetest.Cluster) (canary string) {
-	ctx, issuer, subject := t.Context(), c.Clients[demo.Minzheng], demo.Widow()
+	ctx, issuer, subject := t.Context(), c.Clients[demodata.Minzheng], demo.Widow()
 	form := func(serial string) exchange.LicenceForm {
 		scan := "%PDF-1.4 canary-scan-" + serial
-		file, err := issuer.SendFile(ctx, subject, demo.AssistanceCertificate, strings.NewReader(scan),
+		file, err := issuer.SendFile(ctx, subject, demodata.AssistanceCertificate, strings.NewReader(scan),
 			int64(len(scan)))
 		listsMust(t, err)
-		return exchange.LicenceForm{Item: demo.AssistanceCertificate, Subject: subject, Serial: serial,
-			Type: demo.Catalogue(demo.Minzheng)[0].Provider + "001", Fields: []exchange.LicenceField{{Field: "name",
+		return exchange.LicenceForm{Item: demodata.AssistanceCertificate, Subject: subject, Serial: serial,
+			Type: demodata.Catalogue(demodata.Minzheng)[0].Provider + "001",
+			Fields: []exchange.LicenceField{{Field: "name",
 				Value: demo.WidowName},
 				{Field: "household_size", Value: fmt.Sprint(serial[0] - 'A' + 1)}, {Field: "monthly_amount",
 					Value: "900"}, {Field: "scan", Value: file}}}
@@ -266,7 +271,7 @@ func listsLicences(t *testing.T, c *nodetest.Cluster) (canary string) {
 	change := func(l exchange.Licence, state exchange.LicenceState) {
 		_, err := issuer.ChangeLicence(ctx, exchange.LicenceChange{ID: l.ID, State: state, Reason: "review"})
 		listsMust(t, err)
-		c.Sync(t, demo.Minzheng, demo.Zhujian)
+		c.Sync(t, demodata.Minzheng, demodata.Zhujian)
 	}
 	limited := form("B")
 	limited.ValidTo = nodetest.Now().Add(48 * time.Hour).Truncate(time.Second)
@@ -275,11 +280,11 @@ func listsLicences(t *testing.T, c *nodetest.Cluster) (canary string) {
 		!strings.Contains(exchange.AsError(err).Hint, "rows") {
 		t.Errorf("a second licence of an item that is no list: %v", err)
 	}
-	listsEditItem(t, c, demo.Minzheng, demo.AssistanceCertificate, func(item *exchange.CatalogueItem) {
+	listsEditItem(t, c, demodata.Minzheng, demodata.AssistanceCertificate, func(item *exchange.CatalogueItem) {
 		item.Rows, item.NameField, item.Version = &exchange.RowSpec{Key: exchange.ECertField,
 			Max: 3}, "", item.Version+1
 	})
-	_, err := c.Nodes[demo.Minzheng].PublishCatalogue(ctx)
+	_, err := c.Nodes[demodata.Minzheng].Publisher().PublishCatalogue(ctx)
 	listsMust(t, err)
 	second, third := issue(limited), issue(form("C"))
 	if _, err := issuer.IssueLicence(ctx, form("D")); !exchange.Is(err, exchange.Conflict) ||
@@ -287,7 +292,7 @@ func listsLicences(t *testing.T, c *nodetest.Cluster) (canary string) {
 		t.Errorf("a fourth licence: %v", err)
 	}
 
-	l := listsOpen(t, c, demo.Zhujian, demo.Minzheng, demo.AssistanceCertificate, subject, nil,
+	l := listsOpen(t, c, demodata.Zhujian, demodata.Minzheng, demodata.AssistanceCertificate, subject, nil,
 		listsValue("household_size"), listsValue("scan"))
 	a := l.want("allowed rows=3")
 	if row := a.Rows[1]; row.Fields[0].Value != "2" || !row.Licence.ValidTo.Equal(limited.ValidTo) ||
@@ -313,7 +318,7 @@ func listsLicences(t *testing.T, c *nodetest.Cluster) (canary string) {
 		lapsed[0].State != exchange.LicenceRevoked {
 		t.Errorf("lapsed: %+v, %v", lapsed, err)
 	}
-	if status, body := c.Call(t, demo.Zhujian, http.MethodGet, "/api/v1/exchanges/"+a.ID, "",
+	if status, body := c.Call(t, demodata.Zhujian, http.MethodGet, "/api/v1/exchanges/"+a.ID, "",
 		nil); status != http.StatusForbidden {
 		t.Errorf("the stored response with a revoked row: %d %s", status, body)
 	}

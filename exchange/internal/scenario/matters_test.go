@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/policy/matter"
 	"xinqiao/policy/matter/matterfile"
@@ -46,11 +47,11 @@ func TestMatters(t *testing.T) {
 	c := nodetest.NewWorkday(t)
 	c.Start(t, c.All()...)
 	c.Ready(t)
-	reader := c.Clients[demo.Gongan]
+	reader := c.Clients[demodata.Gongan]
 	if _, err := reader.Matter(t.Context(), demo.StoryMatter); !exchange.Is(err, exchange.NotFound) {
 		t.Fatalf("before publication: %v", err)
 	}
-	leads := []exchange.Dept{demo.Zhujian, demo.Weijian, demo.Renshe}
+	leads := []exchange.Dept{demodata.Zhujian, demodata.Weijian, demodata.Renshe}
 	c.PublishMatters(t, leads...)
 
 	t.Run("every holder would permit the demo's needs", func(t *testing.T) {
@@ -66,15 +67,15 @@ func TestMatters(t *testing.T) {
 			t.Fatalf("%+v, %v", first, err)
 		}
 		rest, err := reader.Matters(t.Context(), exchange.Page{Limit: 2, Cursor: first.Next})
-		if err != nil || len(rest.Matters) != 1 || rest.Next != "" || rest.Matters[0].Lead != demo.Zhujian {
+		if err != nil || len(rest.Matters) != 1 || rest.Next != "" || rest.Matters[0].Lead != demodata.Zhujian {
 			t.Fatalf("%+v, %v", rest, err)
 		}
 	})
 	publish := func(text string) error {
-		c.WriteMatter(t, demo.Minzheng, "subsidy.yaml", text)
-		c.SignMatters(t, demo.Minzheng)
-		_, err := admin.PublishMatters().Call(t.Context(), c.Admin(t, demo.Minzheng), admin.None{})
-		c.Sync(t, demo.Gongan)
+		c.WriteMatter(t, demodata.Minzheng, "subsidy.yaml", text)
+		c.SignMatters(t, demodata.Minzheng)
+		_, err := admin.PublishMatters().Call(t.Context(), c.Admin(t, demodata.Minzheng), admin.None{})
+		c.Sync(t, demodata.Gongan)
 		return err
 	}
 	t.Run("publication refuses", func(t *testing.T) {
@@ -103,7 +104,7 @@ func TestMatters(t *testing.T) {
 			"type: household-register, origin: upload, exception: {reason: 档案尚未补录, until: %s}", until))); err != nil {
 			t.Fatal(err)
 		}
-		status, body := c.Call(t, demo.Gongan, http.MethodGet, "/api/v1/matters/000714003000", "", nil)
+		status, body := c.Call(t, demodata.Gongan, http.MethodGet, "/api/v1/matters/000714003000", "", nil)
 		if want := `"exception":{"reason":"档案尚未补录","until":"` + until + `"}`; !strings.Contains(string(body), want) {
 			t.Errorf("%d %s", status, body)
 		}
@@ -117,7 +118,7 @@ func TestMatters(t *testing.T) {
 			"item: population/household-record, views: {name: value}, basis: consent")); err != nil {
 			t.Fatal(err)
 		}
-		findings := mattersReview(t, c, demo.Minzheng)
+		findings := mattersReview(t, c, demodata.Minzheng)
 		if len(findings) != 1 || !findings[0].LacksGrant() || findings[0].Reasons[0].Code != exchange.DenyNoRule {
 			t.Errorf("%+v", findings)
 		}

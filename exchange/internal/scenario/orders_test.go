@@ -16,7 +16,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/ledger"
 )
@@ -47,14 +47,14 @@ func signRenewal(t *testing.T, c *nodetest.Cluster, standing governance.Standing
 // lost. The leader rejects the copy, because its certificate has been replaced. Call check after the stall.
 func resubmitRenewal(t *testing.T, c *nodetest.Cluster, stalled exchange.Dept) (check func()) {
 	t.Helper()
-	current := c.Nodes[demo.Zhujian]
-	order := signRenewal(t, c, must(current.Standing(t.Context()))(t))
-	want := must(current.Submit(t.Context(), order))(t)
+	current := c.Nodes[demodata.Zhujian]
+	order := signRenewal(t, c, must(current.Cluster().Standing(t.Context()))(t))
+	want := must(current.Cluster().Submit(t.Context(), order))(t)
 
 	behind := c.Nodes[stalled]
 	result := make(chan error, 1)
 	go func() {
-		got, err := behind.Submit(t.Context(), order)
+		got, err := behind.Cluster().Submit(t.Context(), order)
 		if err == nil && !slices.Equal(got, want) {
 			err = fmt.Errorf("got %v, want %v", got, want)
 		}
@@ -63,7 +63,8 @@ func resubmitRenewal(t *testing.T, c *nodetest.Cluster, stalled exchange.Dept) (
 
 	impatient, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 	defer cancel()
-	if _, err := behind.Submit(impatient, order); !strings.Contains(fmt.Sprint(err), "submit the same file again") {
+	if _, err := behind.Cluster().Submit(impatient, order); !strings.Contains(fmt.Sprint(err),
+		"submit the same file again") {
 		t.Errorf("a submission that times out at a stalled node: %v", err)
 	}
 	return func() {
@@ -76,9 +77,9 @@ func resubmitRenewal(t *testing.T, c *nodetest.Cluster, stalled exchange.Dept) (
 // outdatedOrders submits changes from outdated snapshots at the leader and at each follower.
 func (c counter) outdatedOrders(t *testing.T) {
 	c.Sync(t)
-	replaced := must(c.Nodes[demo.Zhujian].Standing(t.Context()))(t)
-	must(c.Nodes[demo.Zhujian].Submit(t.Context(), signRenewal(t, c.Cluster, replaced)))(t)
-	overtaken := must(c.Nodes[demo.Zhujian].Standing(t.Context()))(t)
+	replaced := must(c.Nodes[demodata.Zhujian].Cluster().Standing(t.Context()))(t)
+	must(c.Nodes[demodata.Zhujian].Cluster().Submit(t.Context(), signRenewal(t, c.Cluster, replaced)))(t)
+	overtaken := must(c.Nodes[demodata.Zhujian].Cluster().Standing(t.Context()))(t)
 	overtaken.Seq--
 	for cause, standing := range map[string]governance.Standing{
 		"not signed by a member":   replaced,

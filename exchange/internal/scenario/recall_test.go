@@ -7,45 +7,46 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger/verify"
 )
 
 func (c counter) recall(t *testing.T) {
 	const owner, security = exchange.OwnerAdmin, exchange.SecurityAdmin
-	ctx, holder := t.Context(), c.Clients[demo.Minzheng]
+	ctx, holder := t.Context(), c.Clients[demodata.Minzheng]
 	submit := func(number exchange.Case) cases.Case {
 		draft := c.alone(t, number, onPaper("household", "contributions", "income"))
 		return must(c.SubmitCase(ctx, demo.SignOnPaper(draft)))(t)
 	}
 	publish := func(signed []byte) (exchange.Recall, error) {
-		return admin.PublishRecall().Call(ctx, c.Admin(t, demo.Minzheng), signed)
+		return admin.PublishRecall().Call(ctx, c.Admin(t, demodata.Minzheng), signed)
 	}
 	before := submit("ZJ-CASE-30")
-	form := exchange.RecallForm{Item: demo.MarriageHistory, From: c.Now(), Reason: "导出有误"}
+	form := exchange.RecallForm{Item: demodata.MarriageHistory, From: c.Now(), Reason: "导出有误"}
 	closed, open := submit("ZJ-CASE-31"), submit("ZJ-CASE-32")
 	form.To = c.Now()
 	must(c.CloseCase(ctx, closed.ID, handler))(t)
 	after, mistyped := submit("ZJ-CASE-33"), form
 	mistyped.Item = "civil/marriage-histroy"
 	for name, signed := range map[string][]byte{
-		"one signature":    c.SignRecall(t, demo.Minzheng, form, owner),
-		"one signer twice": c.SignRecall(t, demo.Minzheng, form, owner, owner),
-		"an auditor":       c.SignRecall(t, demo.Minzheng, form, owner, exchange.AuditAdmin),
-		"another holder's": c.SignRecall(t, demo.Gongan, form, owner, security),
-		"no responses":     c.SignRecall(t, demo.Minzheng, mistyped, owner, security),
+		"one signature":    c.SignRecall(t, demodata.Minzheng, form, owner),
+		"one signer twice": c.SignRecall(t, demodata.Minzheng, form, owner, owner),
+		"an auditor":       c.SignRecall(t, demodata.Minzheng, form, owner, exchange.AuditAdmin),
+		"another holder's": c.SignRecall(t, demodata.Gongan, form, owner, security),
+		"no responses":     c.SignRecall(t, demodata.Minzheng, mistyped, owner, security),
 	} {
 		if _, err := publish(signed); !exchange.Is(err, exchange.Invalid) {
 			t.Errorf("%s: got %v", name, err)
 		}
 	}
 
-	c.Stop(t, demo.Zhujian) // it learns of the recall from the ledger
+	c.Stop(t, demodata.Zhujian) // it learns of the recall from the ledger
 	c.Ready(t)
-	signed := c.SignRecall(t, demo.Minzheng, form, security, owner)
+	signed := c.SignRecall(t, demodata.Minzheng, form, security, owner)
 	id := must(publish(signed))(t).ID
 	must(publish(signed))(t)
-	c.Start(t, demo.Zhujian)
+	c.Start(t, demodata.Zhujian)
 	c.Ready(t)
 	wait.Until(t, "the events", func() bool {
 		return countEvents(t, c.Client, exchange.EventRecallIssued, id) == 1 &&
@@ -53,7 +54,7 @@ func (c counter) recall(t *testing.T) {
 	})
 	wantNeed(t, must(c.Case(ctx, open.ID))(t), "applicant", "marriage", cases.Invalid, "corrected")
 	for k, want := range map[*cases.Case]verify.Retraction{&before: "", &open: verify.Recalled, &after: ""} {
-		if m := c.wantCertified(t, *k, 0, demo.MarriageHistory); m[0].Retraction != want {
+		if m := c.wantCertified(t, *k, 0, demodata.MarriageHistory); m[0].Retraction != want {
 			t.Errorf("the certificate of %s says %q, want %q", k.Case, m[0].Retraction, want)
 		}
 	}
@@ -70,7 +71,7 @@ func (c counter) recall(t *testing.T) {
 		}
 	}
 
-	_, err := c.Clients[demo.Renshe].ConfirmRecall(ctx, id)
+	_, err := c.Clients[demodata.Renshe].ConfirmRecall(ctx, id)
 	wantError(t, err, exchange.CodeNotFound, "")
 	_, err = holder.ConfirmRecall(ctx, id)
 	wantError(t, err, exchange.CodeField, "")

@@ -11,8 +11,9 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
+	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -26,10 +27,10 @@ func backUp(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) (restore func
 }
 
 // backUpReporting is backUp for a test that reads the restore's report.
-func backUpReporting(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) (restore func() node.Restored) {
+func backUpReporting(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) (restore func() maintain.Restored) {
 	var file bytes.Buffer
-	must(c.Nodes[dept].Backup(t.Context(), node.BackupRequest{}, &file))(t)
-	return func() node.Restored {
+	must(c.Nodes[dept].Backup(t.Context(), admin.BackupRequest{}, &file))(t)
+	return func() maintain.Restored {
 		t.Helper()
 		cfg := c.Config(t, dept)
 		c.Stop(t, dept)
@@ -38,8 +39,8 @@ func backUpReporting(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) (res
 				t.Fatal(err)
 			}
 		}
-		request := node.RestoreRequest{Config: c.Site(dept).Config, From: bytes.NewReader(file.Bytes())}
-		report := must(node.Restore(t.Context(), request, c.Options(dept)))(t)
+		request := maintain.RestoreRequest{Config: c.Site(dept).Config, From: bytes.NewReader(file.Bytes())}
+		report := must(maintain.Restore(t.Context(), request, c.Options(dept)))(t)
 		c.Log.Expect("its data directory is an older copy", "has cosigned a head and had forgotten it")
 		c.Start(t, dept)
 		c.Ready(t)

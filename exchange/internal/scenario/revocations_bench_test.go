@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -22,9 +23,9 @@ func BenchmarkRevocations(b *testing.B) {
 	c := nodetest.New(b)
 	c.Start(b, c.All()...)
 	c.Ready(b)
-	issuer := c.Clients[demo.Minzheng]
+	issuer := c.Clients[demodata.Minzheng]
 	must(issuer.IssueLicence(b.Context(), assistanceLicence(demo.Elder(), "KEPT")))(b)
-	r := unrelatedRequests{system: c.Clients[demo.Zhujian], people: must(demo.People())(b)}
+	r := unrelatedRequests{system: c.Clients[demodata.Zhujian], people: must(demo.People())(b)}
 	r.round(b, new(latencies), nil) // opens the connections between the nodes
 	var quiet, busy latencies
 	var revoking time.Duration
@@ -78,11 +79,11 @@ func BenchmarkRevocations(b *testing.B) {
 }
 
 func assistanceLicence(subject exchange.Subject, serial string) exchange.LicenceForm {
-	f := exchange.LicenceForm{Item: demo.AssistanceCertificate, Subject: subject, Serial: serial,
+	f := exchange.LicenceForm{Item: demodata.AssistanceCertificate, Subject: subject, Serial: serial,
 		Fields: []exchange.LicenceField{{Field: "name", Value: demo.ElderName}, {Field: "household_size", Value: "2"},
 			{Field: "monthly_amount", Value: "1450"}}}
-	for _, d := range demo.Departments() {
-		if d.Dept == demo.Minzheng {
+	for _, d := range demodata.Departments() {
+		if d.Dept == demodata.Minzheng {
 			f.Type = d.USCC + "001"
 		}
 	}
@@ -121,7 +122,7 @@ func (r *unrelatedRequests) round(b *testing.B, took *latencies, stop *atomic.Bo
 		r.cases++
 		form, q := r.people.Housing(r.cases)
 		if form.Subject, q.Subject = subject, subject; i == 1 {
-			q.Item = demo.AssistanceCertificate
+			q.Item = demodata.AssistanceCertificate
 			q.Views = []exchange.View{{Field: "household_size", Mode: exchange.Value}}
 			form.Views = []exchange.ItemView{{Item: q.Item, View: q.Views[0]}}
 		}

@@ -26,6 +26,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -55,15 +56,15 @@ func TestInteropServices(t *testing.T) {
 	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: gateway.Certificate().Raw})
 
 	c := nodetest.NewTLS13(t)
-	servicesInstall(t, c, demo.Minzheng, servicesStartSOAP(t, gateway, ca), ca, "soap")
-	servicesInstall(t, c, demo.Renshe, gateway.URL, ca, "x-tif")
-	servicesInstall(t, c, demo.Shuiwu, gateway.URL, ca, "national", "zhejiang-irs")
-	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Shuiwu)
+	servicesInstall(t, c, demodata.Minzheng, servicesStartSOAP(t, gateway, ca), ca, "soap")
+	servicesInstall(t, c, demodata.Renshe, gateway.URL, ca, "x-tif")
+	servicesInstall(t, c, demodata.Shuiwu, gateway.URL, ca, "national", "zhejiang-irs")
+	c.Start(t, demodata.Gongan, demodata.Minzheng, demodata.Zhujian, demodata.Renshe, demodata.Shuiwu)
 	c.Ready(t)
 
 	t.Run("soap", func(t *testing.T) {
 		history := func(s exchange.Subject) listsCase {
-			return listsOpen(t, c, demo.Zhujian, demo.Minzheng, demo.MarriageHistory, s, nil,
+			return listsOpen(t, c, demodata.Zhujian, demodata.Minzheng, demodata.MarriageHistory, s, nil,
 				listsValue("registered_on"), listsValue("event"), listsValue("spouse_name"))
 		}
 		var got []string
@@ -86,26 +87,26 @@ func TestInteropServices(t *testing.T) {
 	})
 	low := listsPredicate("taxable_income", "taxable_income<=60000")
 	t.Run("national", func(t *testing.T) {
-		l := listsOpen(t, c, demo.Zhujian, demo.Shuiwu, demo.IncomeCertificate, demo.Wife(), nil, low)
+		l := listsOpen(t, c, demodata.Zhujian, demodata.Shuiwu, demodata.IncomeCertificate, demo.Wife(), nil, low)
 		l.want("denied XQ-DENY-IDENTITY name")
 		l.q.SubjectName = demo.HusbandName
 		l.want("denied XQ-DENY-IDENTITY name")
 		l.q.SubjectName = demo.WifeName
 		l.want("allowed true")
-		l = listsOpen(t, c, demo.Zhujian, demo.Shuiwu, demo.IncomeCertificate, demo.Husband(), nil, low)
+		l = listsOpen(t, c, demodata.Zhujian, demodata.Shuiwu, demodata.IncomeCertificate, demo.Husband(), nil, low)
 		l.q.SubjectName = demo.HusbandName
 		l.want("no_record")
 	})
 	now := exchange.MonthOf(time.Now())
 	t.Run("x-tif", func(t *testing.T) {
 		for s, want := range map[exchange.Subject]string{demo.Wife(): "allowed rows=23", demo.Husband(): "no_record"} {
-			listsOpen(t, c, demo.Zhujian, demo.Renshe, demo.Contributions, s, listsMonths(now-23, now-1),
+			listsOpen(t, c, demodata.Zhujian, demodata.Renshe, demodata.Contributions, s, listsMonths(now-23, now-1),
 				listsValue("month")).want(want)
 		}
 	})
 	t.Run("zhejiang-irs", func(t *testing.T) {
 		for s, want := range map[exchange.Subject]string{demo.Wife(): "allowed false", demo.Husband(): "no_record"} {
-			listsOpen(t, c, demo.Zhujian, demo.Shuiwu, demo.AnnualIncome, s,
+			listsOpen(t, c, demodata.Zhujian, demodata.Shuiwu, demodata.AnnualIncome, s,
 				exchange.Params{"year": strconv.Itoa(now.Year() - 1)}, low).want(want)
 		}
 	})

@@ -15,8 +15,9 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/rejudge"
@@ -33,9 +34,10 @@ func bothOfficers() cases.Staff { return cases.Staff{Operator: handler, Supervis
 func TestSignedCases(t *testing.T) {
 	t.Parallel()
 	cluster := nodetest.NewWorkday(t)
-	c := signingCounter{counter{cluster, cluster.Clients[demo.Zhujian].In("en")}, map[exchange.Operator]httpsig.Key{}}
-	standing := must(node.FoundingStanding(c.Config(t, demo.Zhujian).Genesis))(t)
-	operators := c.Config(t, demo.Zhujian).Operators
+	c := signingCounter{counter{cluster, cluster.Clients[demodata.Zhujian].In("en")},
+		map[exchange.Operator]httpsig.Key{}}
+	standing := must(governance.FoundingStanding(c.Config(t, demodata.Zhujian).Genesis))(t)
+	operators := c.Config(t, demodata.Zhujian).Operators
 	for i, o := range operators {
 		if o.ID == handler || o.ID == supervisor {
 			key := must(gm.GenerateKey(rand.Reader))(t)
@@ -43,18 +45,18 @@ func TestSignedCases(t *testing.T) {
 			must(0, os.WriteFile(operators[i].Key, gm.MarshalPublicPEM(key.Public()), 0o600))(t)
 		}
 	}
-	must(0, c.Site(demo.Zhujian).SignRoster(operators, standing, nodetest.Now()))(t)
-	for dept, name := range map[exchange.Dept]string{demo.Gongan: "population-household-record.yaml",
-		demo.Shuiwu: "annual-income.yaml", demo.Renshe: "insurance-for-retirement.yaml"} {
+	must(0, c.Site(demodata.Zhujian).SignRoster(operators, standing, nodetest.Now()))(t)
+	for dept, name := range map[exchange.Dept]string{demodata.Gongan: "population-household-record.yaml",
+		demodata.Shuiwu: "annual-income.yaml", demodata.Renshe: "insurance-for-retirement.yaml"} {
 		file := filepath.Join(c.Config(t, dept).Rules, name)
 		rule := bytes.Replace(must(os.ReadFile(file))(t), []byte("dept: zhujian,"),
 			[]byte("dept: zhujian, signed: true,"), 1)
 		must(0, os.WriteFile(file, rule, 0o600))(t)
 		must(0, c.Site(dept).SignRules(standing, nodetest.Now()))(t)
 	}
-	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Shuiwu)
+	c.Start(t, demodata.Gongan, demodata.Minzheng, demodata.Zhujian, demodata.Renshe, demodata.Shuiwu)
 	c.Ready(t)
-	c.PublishMatters(t, demo.Zhujian, demo.Renshe)
+	c.PublishMatters(t, demodata.Zhujian, demodata.Renshe)
 	t.Run("two calls", c.signedApplication)
 	t.Run("retry", c.signedRetry)
 	t.Run("step", c.signedStep)
@@ -127,7 +129,7 @@ func (c signingCounter) signedApplication(t *testing.T) {
 	}
 	application.Signatures = sign(draft, nodetest.Now().Add(time.Second))
 	must(c.SubmitCase(t.Context(), application))(t)
-	rows := accessesIn(t, c.Cluster, demo.Zhujian, number)
+	rows := accessesIn(t, c.Cluster, demodata.Zhujian, number)
 	if len(rows) != 8 {
 		t.Fatalf("%d accesses, want 8", len(rows))
 	}
@@ -172,13 +174,13 @@ func (c signingCounter) signedRetry(t *testing.T) {
 	retry.Operator, retry.Supervisor = handler, supervisor // the application named no supervisor
 	must(c.UpdateCase(t.Context(), got.ID, retry))(t)
 	got = must(c.UpdateCase(t.Context(), got.ID, retry))(t)
-	if rows := accessesIn(t, c.Cluster, demo.Zhujian, got.Case); !got.Ready || len(rows) != 4 {
+	if rows := accessesIn(t, c.Cluster, demodata.Zhujian, got.Case); !got.Ready || len(rows) != 4 {
 		t.Errorf("after retrying twice there are %d accesses: %+v", len(rows), got.Needs)
 	}
 }
 
 func (c signingCounter) signedStep(t *testing.T) {
-	lead := counter{c.Cluster, c.Clients[demo.Renshe]}
+	lead := counter{c.Cluster, c.Clients[demodata.Renshe]}
 	draft := must(lead.PlanCase(t.Context(), cases.Plan{Matter: demo.RetirementMatter, Case: "RS-SIGNED-1",
 		Parties: []cases.Person{{Role: "applicant", Name: demo.WifeName,
 			Subject: demo.Wife()}}, Without: []string{"award"},
@@ -193,7 +195,7 @@ func (c signingCounter) signedStep(t *testing.T) {
 		{Step: "pension", State: cases.Decided, Result: cases.Approved, Staff: staff}} {
 		must(lead.ReportStep(t.Context(), draft.ID, r))(t)
 	}
-	id := birth{counter: lead, number: draft.Case}.at(t, demo.Zhujian)
+	id := birth{counter: lead, number: draft.Case}.at(t, demodata.Zhujian)
 	referral := c.await(t, id, "the step is referred", func(got cases.Case) bool { return len(got.ToSign) > 0 })
 	report := cases.Report{Step: "fund", State: cases.Accepted, Staff: bothOfficers(),
 		Signatures: c.sign(t, referral, cases.ForAcceptance, "fund", staff, nodetest.Now())}

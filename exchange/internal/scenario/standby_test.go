@@ -27,6 +27,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/internal/supply/source/department"
@@ -83,7 +84,8 @@ func deliverExport(t *testing.T, config string, rows int) {
 
 // awaitAct waits until the first host's console lists an act that was done on the second host.
 func awaitAct(t *testing.T, c *nodetest.Cluster, act string) {
-	site, browser := c.Site(demo.Minzheng), http.Client{Transport: c.HTTP.Transport, Jar: must(cookiejar.New(nil))(t)}
+	site, browser := c.Site(demodata.Minzheng), http.Client{Transport: c.HTTP.Transport,
+		Jar: must(cookiejar.New(nil))(t)}
 	_, code, _ := strings.Cut(must(site.LogIn(t.Context(), c.HTTP, exchange.AuditAdmin))(t), "code=")
 	must(browser.PostForm(site.URL+"/console/login", url.Values{"code": {code}}))(t).Body.Close()
 	wait.Until(t, "the console lists "+act, func() bool {
@@ -117,23 +119,23 @@ func (h pairHost) stampOf(t *testing.T, entry uint64) timestamp.Stamp {
 
 func TestStandbyWithExports(t *testing.T) {
 	t.Parallel()
-	c, item := nodetest.NewWorkday(t), demo.Catalogue(demo.Minzheng)[0]
+	c, item := nodetest.NewWorkday(t), demodata.Catalogue(demodata.Minzheng)[0]
 	table := export.Table{About: exchange.Person, File: "r.csv", Subject: "id", Fields: map[exchange.Field]string{}}
 	for _, f := range item.Fields {
 		table.Fields[f.Name] = "v"
 	}
 	sources := must(yaml.Marshal(map[string]any{"sources": map[string]department.Config{
 		"exports": {Tables: &export.Config{Dir: ".", Items: map[exchange.Item]export.Table{item.Item: table}}}}}))(t)
-	config := c.Site(demo.Minzheng).Config
+	config := c.Site(demodata.Minzheng).Config
 	must(0, os.WriteFile(config, append(must(os.ReadFile(config))(t), sources...), 0o600))(t)
 	addTimestamps(t, c, config)
 	deliverExport(t, config, 2)
-	c.Start(t, demo.Gongan, demo.Zhujian, demo.Renshe, demo.Shuiwu)
-	first := serveHost(t, c, demo.Minzheng)
+	c.Start(t, demodata.Gongan, demodata.Zhujian, demodata.Renshe, demodata.Shuiwu)
+	first := serveHost(t, c, demodata.Minzheng)
 	first.await(t, admin.HostActive, "")
 	c.Ready(t)
 	oldest := first.stampOf(t, 0)
-	second := serveHost(t, c, must(c.AddStandby(t.Context(), demo.Minzheng))(t).Dept)
+	second := serveHost(t, c, must(c.AddStandby(t.Context(), demodata.Minzheng))(t).Dept)
 
 	second.await(t, admin.HostStandby, string(item.Item))
 	deliverExport(t, second.config, 1)
@@ -147,7 +149,7 @@ func TestStandbyWithExports(t *testing.T) {
 	awaitAct(t, c, "检查或提升备用主机")
 	deliverExport(t, second.config, 2)
 
-	system := c.Clients[demo.Zhujian]
+	system := c.Clients[demodata.Zhujian]
 	consent, question := must(demo.People())(t).Housing(0)
 	question.Authority = must(system.Register(t.Context(), client.NewKey(), consent))(t).ID
 	key := client.NewKey()

@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/rejudge"
@@ -56,10 +57,10 @@ func subjectsDenied(a exchange.Answer, code exchange.Code) bool {
 func TestPrivacySubjectsWithDocuments(t *testing.T) {
 	t.Parallel()
 	c := nodetest.NewWorkday(t)
-	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Weijian)
+	c.Start(t, demodata.Gongan, demodata.Minzheng, demodata.Zhujian, demodata.Weijian)
 	c.Ready(t)
-	police, newborn := c.Clients[demo.Gongan], demo.Newborn()
-	q := exchange.Question{Holder: demo.Weijian, Item: demo.BirthCertificate, Subject: newborn,
+	police, newborn := c.Clients[demodata.Gongan], demo.Newborn()
+	q := exchange.Question{Holder: demodata.Weijian, Item: demodata.BirthCertificate, Subject: newborn,
 		Matter:  demo.BirthMatter,
 		Purpose: "birth-registration", Case: "GA-1", Operator: "op-0417", Supervisor: "op-0601",
 		Views: []exchange.View{{Field: "child_name", Mode: exchange.Value}}}
@@ -102,20 +103,20 @@ func TestPrivacySubjectsWithDocuments(t *testing.T) {
 		}
 	})
 	t.Run("a holder that cannot find a document certifies nothing", func(t *testing.T) {
-		marriage := exchange.Question{Holder: demo.Minzheng, Item: demo.MarriageRecord, Subject: foreigner,
+		marriage := exchange.Question{Holder: demodata.Minzheng, Item: demodata.MarriageRecord, Subject: foreigner,
 			Case:   "ZJ-1",
-			Matter: demo.StoryMatter, Purpose: demo.StoryPurpose, Operator: "op-0417",
+			Matter: demo.StoryMatter, Purpose: demodata.StoryPurpose, Operator: "op-0417",
 			Views: []exchange.View{{Field: "marital_status", Mode: exchange.Value}}}
-		a := subjectsAsk(t, c.Clients[demo.Zhujian], subjectsConsent(marriage), marriage)
+		a := subjectsAsk(t, c.Clients[demodata.Zhujian], subjectsConsent(marriage), marriage)
 		if !subjectsDenied(a, exchange.DenyDocument) {
 			t.Errorf("%+v", a)
 		}
-		subjectsVerify(t, c, demo.Zhujian, a.Receipt.Index)
+		subjectsVerify(t, c, demodata.Zhujian, a.Receipt.Index)
 	})
 	t.Run("searches, notices and evidence", func(t *testing.T) {
-		c.Sync(t, demo.Weijian, demo.Gongan)
+		c.Sync(t, demodata.Weijian, demodata.Gongan)
 		wait.For(t, "the holder finds her accesses", func() error {
-			rows, _, err := c.Clients[demo.Weijian].Search(t.Context(),
+			rows, _, err := c.Clients[demodata.Weijian].Search(t.Context(),
 				exchange.LedgerQuery{Subject: "出生医学证明:" + newborn.ID, Kind: "access"})
 			if err == nil && len(rows) != 3 {
 				err = fmt.Errorf("%d rows", len(rows))
@@ -133,7 +134,7 @@ func TestPrivacySubjectsWithDocuments(t *testing.T) {
 		}) {
 			t.Errorf("%d notices, %v", len(notices), err)
 		}
-		subjectsVerify(t, c, demo.Gongan, born.Receipt.Index)
+		subjectsVerify(t, c, demodata.Gongan, born.Receipt.Index)
 	})
 	t.Run("the holder compares the birth date, but not without limit", func(t *testing.T) {
 		const guesses = 12
@@ -154,9 +155,9 @@ func TestPrivacySubjectsWithDocuments(t *testing.T) {
 		if !subjectsDenied(a, exchange.DenyIdentity) {
 			t.Errorf("with no guess left: %+v", a)
 		}
-		subjectsVerify(t, c, demo.Gongan, a.Receipt.Index)
+		subjectsVerify(t, c, demodata.Gongan, a.Receipt.Index)
 		// Only the request without a guardian was denied by the rules.
-		_, metrics := c.Call(t, demo.Weijian, http.MethodGet, "/metrics", "", nil)
+		_, metrics := c.Call(t, demodata.Weijian, http.MethodGet, "/metrics", "", nil)
 		if page := string(metrics); !strings.Contains(page, "xinqiao_exchanges_total{outcome=\"denied\"} 1\n") ||
 			strings.Contains(page, "no_record") {
 			t.Error("the holder's metrics count by what its source has")

@@ -12,11 +12,12 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/oversight/syslog"
 	"xinqiao/exchange/testkit/wait"
 )
 
-func (r *eventsReceiver) collectSyslog(t *testing.T) *node.Syslog {
+func (r *eventsReceiver) collectSyslog(t *testing.T) *syslog.Collector {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -33,7 +34,7 @@ func (r *eventsReceiver) collectSyslog(t *testing.T) *node.Syslog {
 			}()
 		}
 	}()
-	return &node.Syslog{Address: l.Addr().String(), PlainTCP: true}
+	return &syslog.Collector{Address: l.Addr().String(), PlainTCP: true}
 }
 
 func (r *eventsReceiver) syslogText() []byte {
@@ -44,8 +45,8 @@ func (r *eventsReceiver) syslogText() []byte {
 
 // eventsSyslog awaits each kind of audit event. TestPrivacyEvents then looks for personal data in them.
 func eventsSyslog(w eventsWorld) {
-	counter := w.Clients[demo.Zhujian]
-	q, _ := w.consent(counter, demo.Minzheng, demo.MarriageRecord, demo.Wife(), "spouse_name", false, 1)
+	counter := w.Clients[demodata.Zhujian]
+	q, _ := w.consent(counter, demodata.Minzheng, demodata.MarriageRecord, demo.Wife(), "spouse_name", false, 1)
 	q.Purpose, q.Operator = exchange.Purpose("p"+demo.Wife().ID[:17]), "CANARY-operator"
 	_, denial := counter.Ask(w.t.Context(), client.NewKey(), q)
 	for _, want := range []string{
@@ -63,7 +64,7 @@ func eventsSyslog(w eventsWorld) {
 		})
 	}
 	wait.Until(w.t, "the status shows a delivery", func() bool {
-		s, err := admin.Status().Call(w.t.Context(), w.Admin(w.t, demo.Zhujian), admin.None{})
+		s, err := admin.Status().Call(w.t.Context(), w.Admin(w.t, demodata.Zhujian), admin.None{})
 		w.must(err)
 		return !s.Syslog.LastDelivery.IsZero() && !s.Syslog.TLS
 	})

@@ -8,15 +8,16 @@ import (
 
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
 // depositsRolledBack puts older files of the wife's leases back. She has none at first.
 func depositsRolledBack(t *testing.T, c *nodetest.Cluster) {
-	keeper := c.Clients[demo.Renshe]
+	keeper := c.Clients[demodata.Renshe]
 	ctx := t.Context()
 	vaultFiles := func(pattern string) []string {
-		return must(filepath.Glob(filepath.Join(c.Config(t, demo.Renshe).Vault, "*", pattern)))(t)
+		return must(filepath.Glob(filepath.Join(c.Config(t, demodata.Renshe).Vault, "*", pattern)))(t)
 	}
 	snapshot := func() (revert func()) {
 		saved := map[string][]byte{}
@@ -34,7 +35,7 @@ func depositsRolledBack(t *testing.T, c *nodetest.Cluster) {
 	}
 	wantFaults := func(files int, ids ...string) {
 		t.Helper()
-		got := must(admin.CheckVault().Call(ctx, c.Admin(t, demo.Renshe), admin.None{}))(t)
+		got := must(admin.CheckVault().Call(ctx, c.Admin(t, demodata.Renshe), admin.None{}))(t)
 		slices.Sort(ids)
 		slices.Sort(got.Licences.Names)
 		if got.Error != "" || got.Files.Count != files || !slices.Equal(got.Licences.Names, ids) {
@@ -43,7 +44,8 @@ func depositsRolledBack(t *testing.T, c *nodetest.Cluster) {
 	}
 	repair := func(wantLost int) {
 		t.Helper()
-		if got := must(admin.RepairVault().Call(ctx, c.Admin(t, demo.Renshe), admin.None{}))(t); got.Count != wantLost {
+		if got := must(admin.RepairVault().Call(ctx, c.Admin(t, demodata.Renshe),
+			admin.None{}))(t); got.Count != wantLost {
 			t.Fatalf("still lost: got %+v, want %d", got, wantLost)
 		}
 	}
@@ -64,8 +66,8 @@ func depositsRolledBack(t *testing.T, c *nodetest.Cluster) {
 	wantFaults(1, first)
 	repair(0)
 	wantFaults(0)
-	c.Sync(t, demo.Zhujian)
-	if a := depositsReuse(t, c.Clients[demo.Zhujian]); len(a.Rows) != 1 {
+	c.Sync(t, demodata.Zhujian)
+	if a := depositsReuse(t, c.Clients[demodata.Zhujian]); len(a.Rows) != 1 {
 		t.Errorf("after the repair: %+v", a)
 	}
 

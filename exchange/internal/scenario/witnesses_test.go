@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/exchange/testkit/wait"
@@ -23,9 +24,10 @@ func TestNamedWitnesses(t *testing.T) {
 	c := nodetest.NewWorkday(t)
 	c.Start(t, c.All()...)
 	c.Ready(t)
-	ctx, socket := t.Context(), c.Admin(t, demo.Weijian)
+	ctx, socket := t.Context(), c.Admin(t, demodata.Weijian)
 	standing := must(admin.Standing().Call(ctx, socket, admin.StandingQuery{}))(t)
-	change := must(standing.NameWitnesses([]exchange.Dept{demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe}))(t)
+	change := must(standing.NameWitnesses([]exchange.Dept{demodata.Gongan, demodata.Minzheng, demodata.Zhujian,
+		demodata.Renshe}))(t)
 	keys := openKeyring(t, c, "authority")
 	order := must(standing.Order(gm.Emmansun(), keys, nodetest.Now(), change))(t)
 	named := must(admin.SubmitOrder().Call(ctx, socket, order))(t)[0]
@@ -38,13 +40,13 @@ func TestNamedWitnesses(t *testing.T) {
 		}
 	}
 	c.Sync(t)
-	proves(demo.Weijian, named.Index) // waits until the earlier witnesses have approved the change
+	proves(demodata.Weijian, named.Index) // waits until the earlier witnesses have approved the change
 
 	people := must(demo.People())(t)
 	access := func() uint64 {
 		form, q := people.Housing(1)
-		q.Authority = must(c.Clients[demo.Zhujian].Register(ctx, client.NewKey(), form))(t).ID
-		answer := must(c.Clients[demo.Zhujian].Ask(ctx, client.NewKey(), q))(t)
+		q.Authority = must(c.Clients[demodata.Zhujian].Register(ctx, client.NewKey(), form))(t).ID
+		answer := must(c.Clients[demodata.Zhujian].Ask(ctx, client.NewKey(), q))(t)
 		if answer.Outcome != exchange.Allowed {
 			t.Fatalf("%s: %v", answer.Outcome, answer.Reasons)
 		}
@@ -58,16 +60,17 @@ func TestNamedWitnesses(t *testing.T) {
 	}
 	// After a regular round about others, the members that are no witnesses are idle: the leader sends them no
 	// checkpoint unless they ask.
-	awaitCheckpoint(demo.Zhujian, access())
+	awaitCheckpoint(demodata.Zhujian, access())
 	unrelated := access()
-	awaitCheckpoint(demo.Shuiwu, unrelated)
+	awaitCheckpoint(demodata.Shuiwu, unrelated)
 	fresh := access()
-	rows, _, err := c.Clients[demo.Shuiwu].Search(ctx, exchange.LedgerQuery{Kind: "access"})
+	rows, _, err := c.Clients[demodata.Shuiwu].Search(ctx, exchange.LedgerQuery{Kind: "access"})
 	if err != nil || len(rows) == 0 || rows[0].Index != fresh {
 		t.Errorf("an idle member's search lacks entry %d: %v", fresh, err)
 	}
-	must(c.Nodes[demo.Weijian].Export(ctx, verify.Range{First: fresh, Next: fresh + 1}, false, io.Discard))(t)
+	must(c.Nodes[demodata.Weijian].Query().Export(ctx, admin.Principal{}, verify.Range{First: fresh, Next: fresh + 1},
+		false, io.Discard))(t)
 
-	c.Stop(t, demo.Renshe, demo.Shuiwu, demo.Weijian)
-	proves(demo.Zhujian, access())
+	c.Stop(t, demodata.Renshe, demodata.Shuiwu, demodata.Weijian)
+	proves(demodata.Zhujian, access())
 }

@@ -13,11 +13,11 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/citizen/complaint"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/keystore"
 	"xinqiao/exchange/internal/command/internal/snapshot"
-	"xinqiao/exchange/internal/node"
 )
 
 func newComplaintCommand() *cobra.Command {
@@ -99,7 +99,7 @@ func openComplaints(cmd *cobra.Command, export string) ([]exchange.OpenedComplai
 	}
 	list := make([]exchange.OpenedComplaint, len(sealed))
 	for i, s := range sealed {
-		if list[i], err = node.OpenComplaint(gm.Emmansun(), nil, keystore.AnyKey{Keys: keys}, s); err != nil {
+		if list[i], err = complaint.Open(gm.Emmansun(), keystore.AnyKey{Keys: keys}, s); err != nil {
 			return nil, cli.Errorf("decrypt complaint %q: %w", s.ID, err)
 		}
 	}
@@ -124,7 +124,7 @@ func newComplaintAnswer() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			signed, err := node.AnswerComplaint(key, args[0], upheld, text)
+			signed, err := complaint.SignAnswer(key, args[0], upheld, text)
 			if err != nil {
 				return err
 			}

@@ -16,7 +16,7 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/ledger/archive"
 	"xinqiao/ledger/checkpoint"
 	"xinqiao/ledger/verify"
@@ -95,7 +95,7 @@ func verifyArchive(cmd *cobra.Command, dir, trustFile string) error {
 }
 
 // archivedNode is a running node as its administrator reaches it.
-type archivedNode struct{ cfg node.Config }
+type archivedNode struct{ cfg host.Config }
 
 var _ archive.Source = archivedNode{}
 
@@ -130,7 +130,7 @@ The node keeps all hashes, governance records and certificates, and every access
 stores, so proofs, cosigning and replication continue. It reads pruned entries from the archive
 while that is mounted.`,
 		Example: "  xinqiao ledger prune --config /etc/xinqiao/node.yaml",
-		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
+		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg host.Config, _ []string) error {
 			done, err := cli.Download(cmd.Context(), cfg, admin.Prune(), admin.None{}, io.Discard)
 			if err != nil {
 				return err

@@ -18,7 +18,7 @@ import (
 	"xinqiao/exchange/internal/command/internal/render"
 	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/core/normalize"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/query"
 	"xinqiao/ledger"
 	"xinqiao/ledger/audit"
 	"xinqiao/ledger/verify"
@@ -134,7 +134,7 @@ func beginAudit(cmd *cobra.Command) (*audit.Audit, error) {
 		return nil, err
 	}
 	engine := gm.Emmansun()
-	return node.NewAudit(trust, engine, func(entry ledger.ID, sealed []byte) ([]byte, error) {
+	return query.NewAudit(trust, engine, func(entry ledger.ID, sealed []byte) ([]byte, error) {
 		return envelope.OpenAny(engine, keystore.AnyKey{Keys: keys}, ledger.BodyContext(entry), sealed)
 	}), nil
 }

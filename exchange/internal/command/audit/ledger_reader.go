@@ -10,7 +10,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 )
 
 // A ledgerReader reads a node's ledger, through its API or its admin socket.
@@ -55,7 +55,7 @@ func (r apiReader) locate(ctx context.Context, id string) (uint64, error) {
 	return answer.Receipt.Index, nil
 }
 
-type socketReader struct{ cfg node.Config }
+type socketReader struct{ cfg host.Config }
 
 func (r socketReader) Find(ctx context.Context, q exchange.LedgerQuery) (client.Found, error) {
 	page, err := cli.CallNode(ctx, r.cfg, admin.SearchLedger(), q)

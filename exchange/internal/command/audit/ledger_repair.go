@@ -13,7 +13,8 @@ import (
 
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/localnode"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
 )
 
 // newLedgerRepair returns `xinqiao ledger repair`: what a disk has damaged comes back
@@ -31,18 +32,18 @@ up. Do not repair more voters at once than the cluster can tolerate losing.
 
 The repair ends with a full verification, which takes as long as xinqiao ledger scrub.`,
 		Example: "  systemctl stop xinqiao && xinqiao ledger repair --config /etc/xinqiao/node.yaml",
-		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
-			done, err := node.Repair(cmd.Context(), cfg, localnode.Stopped(cmd.Context()), readElsewhere)
+		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg host.Config, _ []string) error {
+			done, err := maintain.Repair(cmd.Context(), cfg, localnode.Stopped(cmd.Context()), readElsewhere)
 			printRepaired(cmd, cmd.OutOrStdout(), done)
 			return cli.Advise(err,
-				cli.On(node.ErrRuns, cli.ExitFailed, "stop the node first"),
+				cli.On(maintain.ErrRuns, cli.ExitFailed, "stop the node first"),
 				cli.On(os.ErrNotExist, cli.ExitFailed, "there is no ledger to repair: see xinqiao rejoin --help"),
-				cli.On(node.ErrDamaged, cli.ExitUnverified, "retry when more members are reachable"))
+				cli.On(maintain.ErrDamaged, cli.ExitUnverified, "retry when more members are reachable"))
 		}),
 	}, cli.ConfigFlag)
 }
 
-func printRepaired(cmd *cobra.Command, w io.Writer, r node.Repaired) {
+func printRepaired(cmd *cobra.Command, w io.Writer, r maintain.Repaired) {
 	for _, s := range r.Shards {
 		cli.Printf(cmd, w, "repaired: entries %d to %d: %v; fetched %d entries and the records of %d frames\n", s.First,
 			s.Next-1, s.Err, s.Leaves, s.Frames)
@@ -84,9 +85,9 @@ func newLedgerRead() *cobra.Command {
 		Hidden: true,
 		Args:   cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			err := node.ReadStored(args[0], bucket, back, cmd.OutOrStdout())
-			return cli.Advise(err, cli.On(node.ErrRuns, cli.ExitDenied, "stop the node first"),
-				cli.On(node.ErrDamaged, cli.ExitUnverified, "see xinqiao ledger repair --help"))
+			err := maintain.ReadStored(args[0], bucket, back, cmd.OutOrStdout())
+			return cli.Advise(err, cli.On(maintain.ErrRuns, cli.ExitDenied, "stop the node first"),
+				cli.On(maintain.ErrDamaged, cli.ExitUnverified, "see xinqiao ledger repair --help"))
 		},
 	}
 	cmd.Flags().StringVar(&bucket, "bucket", "", "dump the records of this bucket")
@@ -111,9 +112,9 @@ func readElsewhere(ctx context.Context, path, bucket string, back bool, w io.Wri
 	}
 	switch exit.ExitCode() {
 	case cli.ExitUnverified, goCrashed:
-		return cli.Errorf("%w: %s", node.ErrDamaged, strings.TrimPrefix(first, node.ErrDamaged.Error()+": "))
+		return cli.Errorf("%w: %s", maintain.ErrDamaged, strings.TrimPrefix(first, maintain.ErrDamaged.Error()+": "))
 	case cli.ExitDenied:
-		return node.ErrRuns
+		return maintain.ErrRuns
 	}
 	return cli.Errorf("read %s in a subprocess: %w: %s", path, err, first)
 }
@@ -134,14 +135,14 @@ a disk fault, a restore or suspected tampering.
 A million entries in frames of 20 take about two minutes on one core, and 400 MB of temporary
 space in the data directory. Smaller frames take longer. The exit code is 3 if verification fails.`,
 		Example: "  systemctl stop xinqiao && xinqiao ledger scrub --config /etc/xinqiao/node.yaml",
-		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
-			entries, err := node.Scrub(cmd.Context(), cfg, localnode.Stopped(cmd.Context()), readElsewhere)
-			if errors.Is(err, node.ErrDamaged) {
+		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg host.Config, _ []string) error {
+			entries, err := maintain.Scrub(cmd.Context(), cfg, localnode.Stopped(cmd.Context()), readElsewhere)
+			if errors.Is(err, maintain.ErrDamaged) {
 				return cli.Exit(cli.ExitUnverified, cli.Hintf(err,
 					"%d entries verified before the failure; next: xinqiao ledger repair --config %s", entries,
 					cli.ConfigPath(cmd)))
 			} else if err != nil {
-				return cli.Advise(err, cli.On(node.ErrRuns, cli.ExitFailed, "stop the node first"))
+				return cli.Advise(err, cli.On(maintain.ErrRuns, cli.ExitFailed, "stop the node first"))
 			}
 			cli.Outf(cmd, "%d entries verified, with their signatures, the tree and the state\n", entries)
 			return nil

@@ -10,11 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/supply/source/attachment"
 )
 
 // newLicenceCommand returns `xinqiao licence`: the electronic licences that a department issues.
@@ -174,7 +175,7 @@ func placeFile(cmd *cobra.Command, name string, f exchange.PartForm) (string, er
 		return "", err
 	}
 	defer in.Close()
-	if f.Part, err = node.DescribePart(in); err != nil {
+	if f.Part, err = attachment.Describe(gm.Emmansun(), in); err != nil {
 		return "", cli.Errorf("%s: %w", name, err)
 	}
 	if _, err := in.Seek(0, io.SeekStart); err != nil {

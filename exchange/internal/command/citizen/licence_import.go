@@ -15,7 +15,7 @@ import (
 	"xinqiao/exchange/internal/command/internal/licencetable"
 	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/command/internal/tableinput"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 )
 
 // licenceImport is a table of licences to be issued as it is typed.
@@ -120,7 +120,7 @@ func (f *licenceImport) issue(cmd *cobra.Command, rows []licencetable.Row) error
 }
 
 // entry returns this department's entry of the item.
-func (f *licenceImport) entry(cmd *cobra.Command, cfg node.Config) (exchange.CatalogueItem, error) {
+func (f *licenceImport) entry(cmd *cobra.Command, cfg host.Config) (exchange.CatalogueItem, error) {
 	s, err := snapshot.Catalogue(cmd)
 	if err != nil {
 		return exchange.CatalogueItem{}, err

@@ -126,7 +126,7 @@ func (f *issuer) writeReply(dir string, a *applicant, documents map[string]strin
 		pki.WebFile:  string(a.webCert),
 	}}
 	maps.Copy(reply.Documents, documents)
-	for _, name := range []string{pki.WebCAFile, pki.CRLFile} {
+	for _, name := range []string{pki.WebCAFile, ca.CRLFile} {
 		if b, err := os.ReadFile(filepath.Join(f.ca, name)); err == nil {
 			reply.Documents[name] = string(b)
 		} else if !errors.Is(err, fs.ErrNotExist) {

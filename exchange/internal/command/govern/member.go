@@ -8,7 +8,7 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/ledger"
 )
 
@@ -76,7 +76,7 @@ func newMemberSubmit() *cobra.Command {
 		Short:   "Submit a change signed by the sharing authority",
 		Example: "  xinqiao member submit --config node.yaml order.xq",
 		Args:    cli.ExactArgs(1),
-		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, _ node.Config, args []string) error {
+		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, _ host.Config, args []string) error {
 			order, err := os.ReadFile(args[0])
 			if err != nil {
 				return err

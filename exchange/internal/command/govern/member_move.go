@@ -11,7 +11,8 @@ import (
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/editing/inherit"
+	"xinqiao/exchange/internal/node/host"
 )
 
 func newMemberStanding() *cobra.Command {
@@ -133,12 +134,12 @@ and the share requests that replace their grants. At a requester, it drafts the 
 holder. Nothing takes effect until it is signed or published in the usual way. A rerun writes only
 what is missing. See xinqiao manual operate/members.`,
 		Example: "  xinqiao member inherit --config node.yaml --drafts requests",
-		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
+		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg host.Config, _ []string) error {
 			s, err := cli.CallNode(cmd.Context(), cfg, admin.Standing(), admin.StandingQuery{Estates: true})
 			if err != nil {
 				return err
 			}
-			paths, err := node.DraftInheritance(cfg, s, requests, cli.Now(cmd))
+			paths, err := inherit.Draft(cfg, s, requests, cli.Now(cmd))
 			if err != nil {
 				return err
 			}

@@ -76,8 +76,8 @@ func (f *initFlags) run(cmd *cobra.Command, now time.Time) error {
 	cli.Notef(cmd, "created %s: give %s to every department and keep the other files private\n"+
 		"next: xinqiao pki init --under %s --dir DIR --name NAME, and take %s offline;\n"+
 		"or, in a small exchange, issue with the root: xinqiao pki issue --ca %s --dept NAME --keyring FILE --out DIR\n",
-		f.dir, pki.RootFile, f.dir, f.dir, f.dir)
-	return wrote(cmd, filepath.Join(f.dir, pki.RootFile), filepath.Join(f.dir, pki.WebCAFile))
+		f.dir, ca.RootFile, f.dir, f.dir, f.dir)
+	return wrote(cmd, filepath.Join(f.dir, ca.RootFile), filepath.Join(f.dir, pki.WebCAFile))
 }
 
 // create makes the new CA's directory, and its keyring last of all: if the web CA
@@ -91,7 +91,7 @@ func (f *initFlags) create(passphrase []byte, now time.Time) (*keyring.Keyring, 
 		return nil, nil, err
 	}
 	first := keyring.First{At: now, Cost: f.cost}
-	keys, err := keyring.CreateFrom(filepath.Join(f.dir, pki.KeyringFile), passphrase, gm.Emmansun(), first)
+	keys, err := keyring.CreateFrom(filepath.Join(f.dir, ca.KeyringFile), passphrase, gm.Emmansun(), first)
 	return keys, []fileio.File{fileio.PublicFile(pki.WebCAFile, webCert), fileio.PrivateFile(pki.WebCAKeyFile, webKey)},
 		err
 }
@@ -105,7 +105,7 @@ func (f *initFlags) initRoot(passphrase []byte, now time.Time) error {
 	if err != nil {
 		return err
 	}
-	return fileio.WriteFiles(f.dir, append(files, fileio.PublicFile(pki.RootFile, cert.EncodePEM(root)))...)
+	return fileio.WriteFiles(f.dir, append(files, fileio.PublicFile(ca.RootFile, cert.EncodePEM(root)))...)
 }
 
 func (f *initFlags) initIssuing(cmd *cobra.Command, now time.Time) (err error) {
@@ -127,10 +127,10 @@ func (f *initFlags) initIssuing(cmd *cobra.Command, now time.Time) (err error) {
 	}
 	defer func() {
 		if err != nil { // a keyring that nothing certifies would stand in the way of the next try
-			err = errors.Join(err, os.Remove(filepath.Join(f.dir, pki.KeyringFile)))
+			err = errors.Join(err, os.Remove(filepath.Join(f.dir, ca.KeyringFile)))
 		}
 	}()
-	files = append(files, fileio.PublicFile(pki.RootFile, cert.EncodePEM(root.Root().DER())))
+	files = append(files, fileio.PublicFile(ca.RootFile, cert.EncodePEM(root.Root().DER())))
 	if f.replaces != "" {
 		return f.rollOver(cmd, root, keys.SignPublic(), files, now)
 	}
@@ -145,14 +145,14 @@ func (f *initFlags) initIssuing(cmd *cobra.Command, now time.Time) (err error) {
 	if err := root.Registry.Append(record); err != nil {
 		return err
 	}
-	files = append(files, fileio.PublicFile(pki.IssuingFile, cert.EncodePEM(der)))
+	files = append(files, fileio.PublicFile(ca.IssuingFile, cert.EncodePEM(der)))
 	if err := fileio.WriteFiles(f.dir, files...); err != nil {
 		return err
 	}
 	cli.Notef(cmd, "created %s, valid until %s: back up %s, then take it offline\n"+
 		"next: xinqiao pki issue --ca %s --dept NAME --csr SIGN.csr --csr ENC.csr --out DIR\n",
 		f.dir, cli.LocalTime(record.Until), f.under, f.dir)
-	return wrote(cmd, filepath.Join(f.dir, pki.IssuingFile), filepath.Join(f.dir, pki.WebCAFile))
+	return wrote(cmd, filepath.Join(f.dir, ca.IssuingFile), filepath.Join(f.dir, pki.WebCAFile))
 }
 
 // rollOver certifies the next root's key, and writes its chain with the other files.
@@ -160,14 +160,14 @@ func (f *initFlags) rollOver(cmd *cobra.Command, root *ca.Store, key gm.PublicKe
 	now time.Time) error {
 	der, err := root.Rollover(f.name, key, now, years(now, pkiRootYears))
 	if err == nil {
-		err = fileio.WriteFiles(f.dir, append(files, fileio.PublicFile(pki.IssuingFile, cert.EncodePEM(der)))...)
+		err = fileio.WriteFiles(f.dir, append(files, fileio.PublicFile(ca.IssuingFile, cert.EncodePEM(der)))...)
 	}
 	if err != nil {
 		return err
 	}
 	cli.Notef(cmd,
 		"created %s: back it up, issue the authority's certificates with it, and run xinqiao authority renew\n", f.dir)
-	return wrote(cmd, filepath.Join(f.dir, pki.IssuingFile), filepath.Join(f.dir, pki.WebCAFile))
+	return wrote(cmd, filepath.Join(f.dir, ca.IssuingFile), filepath.Join(f.dir, pki.WebCAFile))
 }
 
 func years(now time.Time, n int) time.Duration { return now.AddDate(n, 0, 0).Sub(now) }

@@ -242,7 +242,7 @@ func writeCertificates(o *ca.Store, g ca.PairRequest, out string, now time.Time)
 	}
 	err = fileio.WriteFiles(out, fileio.PublicFile(pki.SignFile, cert.EncodePEM(chains[cert.Signing])),
 		fileio.PublicFile(pki.EncFile, cert.EncodePEM(chains[cert.Encryption])),
-		fileio.PublicFile(pki.RootFile, cert.EncodePEM(o.Root().DER())))
+		fileio.PublicFile(ca.RootFile, cert.EncodePEM(o.Root().DER())))
 	if err != nil {
 		return cli.Errorf("write the registered certificates to %s: %w; fix this and issue them again", out, err)
 	}

@@ -108,7 +108,7 @@ func listHints(cmd *cobra.Command, w io.Writer, dir string, reg *cert.Register, 
 		}
 		told[r.Name] = true
 	}
-	b, err := fileio.ReadSmall(filepath.Join(dir, pki.CRLFile))
+	b, err := fileio.ReadSmall(filepath.Join(dir, ca.CRLFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -119,7 +119,7 @@ func listHints(cmd *cobra.Command, w io.Writer, dir string, reg *cert.Register, 
 	for _, der := range lists {
 		list, err := cert.InspectRevocations(der)
 		if err != nil {
-			return cli.Errorf("%s: %w", pki.CRLFile, err)
+			return cli.Errorf("%s: %w", ca.CRLFile, err)
 		}
 		if list.NextUpdate.Sub(now) < pkiListNearEnd {
 			cli.Printf(cmd, w, "the revocation list is due for renewal on %s: xinqiao pki revoke --ca %s --refresh\n",

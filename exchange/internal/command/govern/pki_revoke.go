@@ -71,13 +71,13 @@ func (f *revokeFlags) run(cmd *cobra.Command, now time.Time) error {
 		return err
 	}
 	f.tellNext(cmd, o, list)
-	return wrote(cmd, filepath.Join(f.ca, pki.CRLFile))
+	return wrote(cmd, filepath.Join(f.ca, ca.CRLFile))
 }
 
 // tellNext says what a revocation does not do by itself.
 func (f *revokeFlags) tellNext(cmd *cobra.Command, o *ca.Store, list *cert.Revocations) {
 	cli.Notef(cmd, "wrote %s: list %d, %d revoked, the next is due by %s\n",
-		filepath.Join(f.ca, pki.CRLFile), list.Number, len(list.List), cli.LocalTime(list.NextUpdate))
+		filepath.Join(f.ca, ca.CRLFile), list.Number, len(list.List), cli.LocalTime(list.NextUpdate))
 	cli.Notef(cmd, "next:\n")
 	for _, serial := range f.serials {
 		switch e, _ := o.Registry.Find(serial); e.Kind {
@@ -97,5 +97,5 @@ func (f *revokeFlags) tellNext(cmd *cobra.Command, o *ca.Store, list *cert.Revoc
 		}
 	}
 	cli.Notef(cmd, "  - give %s to every node (crl in node.yaml); running nodes reload it automatically\n"+
-		"  - before %s: xinqiao pki revoke --ca %s --refresh\n", pki.CRLFile, cli.LocalTime(list.NextUpdate), f.ca)
+		"  - before %s: xinqiao pki revoke --ca %s --refresh\n", ca.CRLFile, cli.LocalTime(list.NextUpdate), f.ca)
 }

@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 )
 
 func newAssessCommand() *cobra.Command {
@@ -21,7 +21,7 @@ clause is met, not met or the operator's part, with its facts and remedies. This
 The exit code is 0 whenever there is a report. See xinqiao manual operate/assessment.`,
 		Example: `  xinqiao assess --config /etc/xinqiao/node.yaml
   xinqiao assess --config node.yaml -o json | jq '.clauses[] | select(.verdict == "not-met")'`,
-		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
+		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg host.Config, _ []string) error {
 			a, err := cli.CallNode(cmd.Context(), cfg, admin.Assess(), admin.None{})
 			if err != nil {
 				return err

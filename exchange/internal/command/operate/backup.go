@@ -15,7 +15,8 @@ import (
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/localnode"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
 )
 
 // backupFlags are the flags of `xinqiao backup`.
@@ -68,8 +69,8 @@ keyring outside the backup. With --to, only the given keys can decrypt it.`,
 				return cli.UsageError(cmd, err)
 			}
 			return cli.Advise(f.run(cmd),
-				cli.On(node.ErrRuns, cli.ExitFailed, "the node is starting or stopping: try again in a minute"),
-				cli.On(node.ErrNoLedger, cli.ExitFailed, "start the node and wait until it is ready"),
+				cli.On(maintain.ErrRuns, cli.ExitFailed, "the node is starting or stopping: try again in a minute"),
+				cli.On(maintain.ErrNoLedger, cli.ExitFailed, "start the node and wait until it is ready"),
 				cli.On(syscall.ENOSPC, cli.ExitFailed,
 					"free some space: older backups are deleted only after a successful one"))
 		},
@@ -117,7 +118,7 @@ func (f backupFlags) run(cmd *cobra.Command) error {
 			if len(req.To) > 0 {
 				return nil // no key on this machine decrypts it
 			}
-			return node.VerifyBackup(cfg, backup)
+			return maintain.VerifyBackup(cfg, backup, time.Now())
 		})
 	}
 	if err != nil {
@@ -129,7 +130,7 @@ func (f backupFlags) run(cmd *cobra.Command) error {
 		cli.Notef(cmd, "wrote %s\n", result.File)
 	}
 	// A node with a full or read-only disk needs its backup most, so this is no failure.
-	if err := node.RecordBackup(cfg, began); err != nil {
+	if err := maintain.RecordBackup(cfg, began); err != nil {
 		cli.Notef(cmd, "warning: status and metrics will not show this backup: %v\n", err)
 	}
 	vault, _ := cli.CallNode(cmd.Context(), cfg, admin.CheckVault(), admin.None{}) // empty unless the node serves
@@ -162,10 +163,10 @@ func (f backupFlags) request() (req admin.BackupRequest, err error) {
 }
 
 // backUp asks the running node, or reads the directory of a stopped one.
-func backUp(ctx context.Context, cfg node.Config, req admin.BackupRequest, w io.Writer) (admin.Saved, error) {
+func backUp(ctx context.Context, cfg host.Config, req admin.BackupRequest, w io.Writer) (admin.Saved, error) {
 	saved, err := cli.Download(ctx, cfg, admin.Backup(), req, w)
 	if nodeIsStopped(err) {
-		return node.Backup(ctx, cfg, req, w, localnode.Stopped(ctx))
+		return maintain.Backup(ctx, cfg, req, w, localnode.Stopped(ctx))
 	}
 	return saved, err
 }

@@ -11,7 +11,8 @@ import (
 
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/diagnosis"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/lang"
 )
 
@@ -42,7 +43,7 @@ needs a decision; see xinqiao manual operate/upgrade.`,
 				found, failed = look(cmd.Context(), path)
 			}
 			if !up {
-				found, failed = append(found, node.Finding{Check: "node", State: node.FindingFail, Reason: node.ReasonNotRunning, Value: path}), failed+1
+				found, failed = append(found, maintain.Finding{Check: "node", State: maintain.FindingFail, Reason: maintain.ReasonNotRunning, Value: path}), failed+1
 			}
 			if err := sayFindings(cmd, found); err != nil {
 				return err
@@ -72,24 +73,24 @@ func starts(ctx context.Context, path string, end time.Time) bool {
 }
 
 // look has everything looked at once, and counts what fails.
-func look(ctx context.Context, path string) (found []node.Finding, failed int) {
-	found = node.Doctor(ctx, path, node.Options{Log: slog.New(slog.DiscardHandler), Clock: cli.Clock(ctx)})
-	return found, len(cli.Filter(found, func(f node.Finding) bool { return f.State == node.FindingFail }))
+func look(ctx context.Context, path string) (found []maintain.Finding, failed int) {
+	found = maintain.Doctor(ctx, path, host.Options{Log: slog.New(slog.DiscardHandler), Clock: cli.Clock(ctx)})
+	return found, len(cli.Filter(found, func(f maintain.Finding) bool { return f.State == maintain.FindingFail }))
 }
 
 // explained is a finding with its words.
 type explained struct {
-	node.Finding
+	maintain.Finding
 	Why string `json:"why,omitempty"`
 	Do  string `json:"do,omitempty"`
 }
 
-func sayFindings(cmd *cobra.Command, found []node.Finding) error {
+func sayFindings(cmd *cobra.Command, found []maintain.Finding) error {
 	language, asJSON := cli.LocaleOf(cmd).Content(), cli.WantsJSON(cmd)
 	states := map[string]lang.Text{
-		node.FindingOK:   {ZH: "正常", EN: "ok  "},
-		node.FindingWarn: {ZH: "注意", EN: "warn"},
-		node.FindingFail: {ZH: "故障", EN: "FAIL"},
+		maintain.FindingOK:   {ZH: "正常", EN: "ok  "},
+		maintain.FindingWarn: {ZH: "注意", EN: "warn"},
+		maintain.FindingFail: {ZH: "故障", EN: "FAIL"},
 	}
 	rows := make([]explained, 0, len(found))
 	for _, f := range found {
@@ -104,7 +105,7 @@ func sayFindings(cmd *cobra.Command, found []node.Finding) error {
 			continue
 		}
 		value := f.Value
-		if f.Reason == node.ReasonStandby {
+		if f.Reason == maintain.ReasonStandby {
 			value = cli.LocaleOf(cmd).Chain(value)
 		} else if f.ValueZH != "" {
 			value = lang.Text{ZH: f.ValueZH, EN: value}.In(language)

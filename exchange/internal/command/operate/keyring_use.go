@@ -17,7 +17,7 @@ import (
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/localnode"
 	"xinqiao/exchange/internal/command/internal/snapshot"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/maintain"
 )
 
 // A keyState says whether a key is in use.
@@ -129,7 +129,7 @@ func (u *keyUse) addNode(cmd *cobra.Command, config string) error {
 		return nil
 	}
 	// Between the installation of new certificates and xinqiao renew, the old keys are still in force.
-	inForce, err := node.KeysInForce(cmd.Context(), cfg, localnode.Stopped(cmd.Context()))
+	inForce, err := maintain.KeysInForce(cmd.Context(), cfg, localnode.Stopped(cmd.Context()))
 	u.ledgerRead = err == nil && len(inForce) > 0
 	for _, public := range inForce {
 		u.add(public, config)

@@ -8,7 +8,8 @@ import (
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/localnode"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
 )
 
 // newRecoverCommand returns `xinqiao recover`: one node goes on without a majority, by
@@ -25,12 +26,12 @@ voters' addresses. At its next start the node records the authorisation first, a
 follow it. Restore votes with xinqiao member set --vote.`,
 		Example: "  xinqiao recover --config /etc/xinqiao/node.yaml recovery.xq && systemctl start xinqiao",
 		Args:    cli.ExactArgs(1),
-		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg node.Config, args []string) error {
+		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg host.Config, args []string) error {
 			order, err := fileio.ReadSmall(args[0])
 			if err != nil {
 				return err
 			}
-			rec, err := node.Recover(cmd.Context(), cfg, order, localnode.Stopped(cmd.Context()))
+			rec, err := maintain.Recover(cmd.Context(), cfg, order, localnode.Stopped(cmd.Context()))
 			if err != nil {
 				return localnode.RecoverError(err)
 			}
@@ -59,9 +60,9 @@ voters at once than the cluster can tolerate losing.
 
 First find the cause of the rollback, and make sure that no other copy of this node is running.`,
 		Example: "  xinqiao rejoin --config /etc/xinqiao/node.yaml && systemctl start xinqiao",
-		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
-			aside, err := node.Rejoin(cfg)
-			if errors.Is(err, node.ErrRuns) {
+		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg host.Config, _ []string) error {
+			aside, err := maintain.Rejoin(cfg)
+			if errors.Is(err, maintain.ErrRuns) {
 				return cli.Hint(err, "stop the node first; a running node normally catches up without rejoining")
 			}
 			if err != nil {

@@ -14,14 +14,15 @@ import (
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/keystore"
 	"xinqiao/exchange/internal/command/internal/localnode"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/ledger"
 )
 
 // newRestoreCommand returns `xinqiao restore`: a node out of its backup.
 func newRestoreCommand() *cobra.Command {
 	var in, key string
-	var req node.RestoreRequest
+	var req maintain.RestoreRequest
 	var ring keystore.Flags
 	var try bool
 	cmd := cli.New(&cobra.Command{
@@ -64,7 +65,7 @@ It reports the time taken and the data missing from the backup, then removes the
 			if try {
 				return tryBackup(cmd, req, options)
 			}
-			done, err := node.Restore(cmd.Context(), req, options)
+			done, err := maintain.Restore(cmd.Context(), req, options)
 			sayPlaced(cmd, done)
 			if err != nil {
 				return restoreError(err)
@@ -87,7 +88,7 @@ It reports the time taken and the data missing from the backup, then removes the
 }
 
 // tryBackup is a drill: what comes back, how long it takes, and what would be lost.
-func tryBackup(cmd *cobra.Command, req node.RestoreRequest, o node.Options) error {
+func tryBackup(cmd *cobra.Command, req maintain.RestoreRequest, o host.Options) error {
 	cfg, err := cli.LoadNode(req.Config)
 	if err != nil {
 		return err
@@ -101,13 +102,13 @@ func tryBackup(cmd *cobra.Command, req node.RestoreRequest, o node.Options) erro
 	defer os.RemoveAll(req.Data) // what is left of it holds nothing that a backup does not
 	req.Verify = true
 	began := time.Now()
-	done, err := node.Restore(cmd.Context(), req, o)
+	done, err := maintain.Restore(cmd.Context(), req, o)
 	if err != nil {
 		return restoreError(err)
 	}
 	sayMissing(cmd, done)
 	tried := triedBackup{Restored: done, Seconds: time.Since(began).Seconds()}
-	if err := node.RecordRestoreTest(cfg, began); err != nil {
+	if err := maintain.RecordRestoreTest(cfg, began); err != nil {
 		cli.Notef(cmd, "warning: xinqiao assess will not show this test: %v\n", err)
 	}
 	now, err := cli.CallNode(cmd.Context(), cfg, admin.Standing(), admin.StandingQuery{})
@@ -122,7 +123,7 @@ func tryBackup(cmd *cobra.Command, req node.RestoreRequest, o node.Options) erro
 
 // triedBackup is what a drill has shown.
 type triedBackup struct {
-	node.Restored
+	maintain.Restored
 	Seconds float64 `json:"seconds"`         // that it took
 	Newer   *uint64 `json:"newer,omitempty"` // entries that the running node has besides
 }
@@ -139,20 +140,20 @@ func (t triedBackup) print(cmd *cobra.Command, w io.Writer) {
 }
 
 // readBackupKeys adds the keys that were named to req.
-func readBackupKeys(cmd *cobra.Command, key string, ring *keystore.Flags, req *node.RestoreRequest) error {
+func readBackupKeys(cmd *cobra.Command, key string, ring *keystore.Flags, req *maintain.RestoreRequest) error {
 	switch {
 	case key != "":
 		private, err := fileio.ReadPrivateKey(cmd, key)
 		if err != nil {
 			return err
 		}
-		req.Keys = []node.BackupKey{{Public: private.Public(), Unwrap: fileio.SoftKey{Key: private}.Unwrap}}
+		req.Keys = []maintain.BackupKey{{Public: private.Public(), Unwrap: fileio.SoftKey{Key: private}.Unwrap}}
 	case ring.Keyring != "":
 		k, err := ring.OpenOrDial()
 		if err != nil {
 			return err
 		}
-		if req.Keys = node.BackupKeys(k); !ring.ByAgent() {
+		if req.Keys = maintain.BackupKeys(k); !ring.ByAgent() {
 			req.Keyring, req.KeyringKeys = ring.Keyring, k.Keys()
 		}
 	}
@@ -162,26 +163,26 @@ func readBackupKeys(cmd *cobra.Command, key string, ring *keystore.Flags, req *n
 func restoreError(err error) error {
 	const again = "use another backup, or copy this one again; the next restore replaces any partial data"
 	return cli.Advise(err,
-		cli.On(node.ErrHolds, cli.ExitFailed,
+		cli.On(maintain.ErrHolds, cli.ExitFailed,
 			"stop the node, move the directory's contents away without deleting them, and retry"),
-		cli.On(node.ErrRestoring, cli.ExitFailed, "wait for the other process, or stop it"),
-		cli.On(node.ErrBackupKey, cli.ExitFailed,
+		cli.On(maintain.ErrRestoring, cli.ExitFailed, "wait for the other process, or stop it"),
+		cli.On(maintain.ErrBackupKey, cli.ExitFailed,
 			"set --private-key or --keyring to the department's key at backup time, or to a key given with backup --to"),
-		cli.On(node.ErrOlderKeys, cli.ExitFailed,
+		cli.On(host.ErrOlderKeys, cli.ExitFailed,
 			"copy the current keyring and certificates to their configured paths and retry; "+
 				"see xinqiao manual operate/backup"),
-		cli.On(node.ErrBackupForeign, cli.ExitDenied, "use this node's own backup; nothing was written"),
-		cli.On(node.ErrBackupGenesis, cli.ExitDenied,
+		cli.On(maintain.ErrBackupForeign, cli.ExitDenied, "use this node's own backup; nothing was written"),
+		cli.On(maintain.ErrBackupGenesis, cli.ExitDenied,
 			"get the hash of genesis.json from the sharing authority or a member and pass --genesis-sm3; nothing was written"),
-		cli.On(node.ErrBackup, cli.ExitUnverified, again),
-		cli.On(node.ErrDamaged, cli.ExitUnverified, again),
+		cli.On(maintain.ErrBackup, cli.ExitUnverified, again),
+		cli.On(maintain.ErrDamaged, cli.ExitUnverified, again),
 		cli.On(ledger.ErrNotCosigned, cli.ExitUnverified, again),
 		cli.On(os.ErrNotExist, cli.ExitFailed,
 			"backups never contain the passphrase; put it at the configured location and retry"))
 }
 
 // sayPlaced lists what was done beside the data directory, also when the rest failed.
-func sayPlaced(cmd *cobra.Command, r node.Restored) {
+func sayPlaced(cmd *cobra.Command, r maintain.Restored) {
 	if len(r.Placed) > 0 {
 		cli.Notef(cmd, "restored missing files: %s\n", strings.Join(r.Placed, ", "))
 	}
@@ -199,14 +200,14 @@ func sayPlaced(cmd *cobra.Command, r node.Restored) {
 	}
 }
 
-func sayMissing(cmd *cobra.Command, r node.Restored) {
+func sayMissing(cmd *cobra.Command, r maintain.Restored) {
 	if len(r.MissingFiles) > 0 {
 		cli.Notef(cmd, "the node needs these files, which the backup lacks; provide them before you start it:\n")
 		cli.Notef(cmd, "  %s\n", strings.Join(r.MissingFiles, "\n  "))
 	}
 }
 
-func sayRestored(cmd *cobra.Command, config string, r node.Restored) error {
+func sayRestored(cmd *cobra.Command, config string, r maintain.Restored) error {
 	err := cli.Show(cmd, r, func(w io.Writer) {
 		cli.Printf(cmd, w, "%s restored as of %s: %d entries until %s\n", r.Department, cli.LocalTimestamp(r.At),
 			r.Entries, cli.LocalTimestamp(r.Until))

@@ -10,11 +10,12 @@ import (
 
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/lang"
 )
 
 // printLosses lists what is newer than the backup: first what the node recovers, then what is lost.
-func printLosses(cmd *cobra.Command, w io.Writer, r node.Restored) {
+func printLosses(cmd *cobra.Command, w io.Writer, r maintain.Restored) {
 	defer printUnlistedLosses(cmd, w, r.At)
 	l := r.Losses
 	if l == nil {
@@ -41,7 +42,7 @@ func printUnlistedLosses(cmd *cobra.Command, w io.Writer, since time.Time) {
 		"settings.\n")
 }
 
-func printListedLosses(cmd *cobra.Command, w io.Writer, r node.Restored) {
+func printListedLosses(cmd *cobra.Command, w io.Writer, r maintain.Restored) {
 	l := r.Losses
 	if l.RecoverableDetails > 0 {
 		cli.Printf(cmd, w, "recovered from the other parties after the start: %d access details, %d legal bases\n",

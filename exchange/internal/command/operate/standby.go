@@ -10,7 +10,8 @@ import (
 
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/ledger"
 )
 
@@ -131,7 +132,7 @@ func newStandbyPromote() *cobra.Command {
 		Long: `Use this only if the host with the newer records cannot be brought back. Without --accept-loss,
 the command lists what would be lost, changes nothing and exits with 1.`,
 		Example: "  xinqiao standby promote --config /etc/xinqiao/node.yaml",
-		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
+		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg host.Config, _ []string) error {
 			p, err := cli.Call(cmd, admin.Promote(), accept)
 			if err != nil {
 				return err
@@ -139,7 +140,7 @@ the command lists what would be lost, changes nothing and exits with 1.`,
 			if err := cli.Show(cmd, p, func(w io.Writer) {
 				cli.Printf(cmd, w, "this host's copy is complete until %s; the ledger has %d newer entries\n",
 					cli.LocalTimestamp(p.CompleteAt), p.Losses.Entries)
-				printListedLosses(cmd, w, node.Restored{Losses: &p.Losses})
+				printListedLosses(cmd, w, maintain.Restored{Losses: &p.Losses})
 				printUnlistedLosses(cmd, w, p.CompleteAt)
 			}); err != nil {
 				return err
@@ -150,7 +151,7 @@ the command lists what would be lost, changes nothing and exits with 1.`,
 			}
 			defer cli.Notef(cmd, "then: xinqiao hold list --config %s, for systems and licence items that stay off\n",
 				cli.ConfigPath(cmd))
-			return awaitActive(cmd, ledger.Host(node.HostNumber(cfg)))
+			return awaitActive(cmd, host.Number(cfg))
 		}),
 	}, cli.NodeFlags)
 	cmd.Flags().BoolVar(&accept, "accept-loss", false, "promote this host and give up the writes that it lacks")

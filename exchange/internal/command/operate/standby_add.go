@@ -16,7 +16,8 @@ import (
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/standby"
 	"xinqiao/ledger"
 )
 
@@ -26,7 +27,7 @@ const packagedDir = "/etc/xinqiao"
 // standbyFlags are the flags of standby add.
 type standbyFlags struct {
 	address, bind, out string
-	listen, advertise  node.Listen
+	listen, advertise  host.Listen
 }
 
 func newStandbyAdd() *cobra.Command {
@@ -55,7 +56,7 @@ the remaining commands. The ports default to this host's.`,
 	return cmd
 }
 
-func (f *standbyFlags) run(cmd *cobra.Command, cfg node.Config, _ []string) error {
+func (f *standbyFlags) run(cmd *cobra.Command, cfg host.Config, _ []string) error {
 	pair, err := cli.Call(cmd, admin.StandbyStatus(), admin.None{})
 	if err != nil {
 		return err
@@ -77,7 +78,7 @@ func (f *standbyFlags) run(cmd *cobra.Command, cfg node.Config, _ []string) erro
 		return cli.UsageError(cmd, err)
 	}
 	f.out = filepath.Clean(f.out)
-	outside, err := node.SeedStandby(cli.ConfigPath(cmd), f.out, f.listen, f.advertise)
+	outside, err := standby.Seed(cli.ConfigPath(cmd), f.out, host.Local{Listen: f.listen, Advertise: f.advertise})
 	if err != nil {
 		return cli.Advise(err, cli.On(fs.ErrExist, cli.ExitFailed, "set --out to a directory that does not exist"))
 	}
@@ -99,7 +100,7 @@ func (f *standbyFlags) run(cmd *cobra.Command, cfg node.Config, _ []string) erro
 }
 
 // defaultAddresses fills in the addresses that the flags leave out, and checks those that others dial.
-func (f *standbyFlags) defaultAddresses(own node.Listen) (err error) {
+func (f *standbyFlags) defaultAddresses(own host.Listen) (err error) {
 	withPort := func(host, addr string) string {
 		_, port, _ := net.SplitHostPort(addr) // an empty port fails the check
 		return net.JoinHostPort(host, port)
@@ -119,7 +120,7 @@ func (f *standbyFlags) defaultAddresses(own node.Listen) (err error) {
 }
 
 // warn lists what the operator has to do for the other host besides the commands.
-func (f *standbyFlags) warn(cmd *cobra.Command, cfg node.Config, outside []string) {
+func (f *standbyFlags) warn(cmd *cobra.Command, cfg host.Config, outside []string) {
 	cli.Notef(cmd, "WARNING: %s contains private keys. Transfer it securely, and leave no copy behind.\n", f.out)
 	name, _, _ := net.SplitHostPort(f.advertise.Web) // it has been checked
 	if web, err := tls.LoadX509KeyPair(cfg.Web.Cert, cfg.Web.Key); err != nil || web.Leaf.VerifyHostname(name) != nil {

@@ -13,7 +13,7 @@ import (
 
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 )
 
 // statusTimeout is how long status waits for its own node, which gives each peer two seconds.
@@ -32,7 +32,7 @@ The last table lists everything that expires; see xinqiao manual operate/renewal
 The exit code is 0 whenever this node responds, even if the cluster is unhealthy.`,
 		Example: `  xinqiao status --config /etc/xinqiao/node.yaml
   xinqiao status --config node.yaml -o json | jq -r '.members[] | select(.reachable | not).department'`,
-		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
+		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg host.Config, _ []string) error {
 			s, err := fetchStatus(cmd.Context(), cfg)
 			if err != nil {
 				return err
@@ -58,13 +58,13 @@ The exit code is 0 whenever this node responds, even if the cluster is unhealthy
 	}, cli.NodeFlags)
 }
 
-func fetchStatus(ctx context.Context, cfg node.Config) (admin.ClusterStatus, error) {
+func fetchStatus(ctx context.Context, cfg host.Config) (admin.ClusterStatus, error) {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 	s, err := cli.CallNode(ctx, cfg, admin.Status(), admin.None{})
 	switch {
-	case nodeIsStopped(err) && node.CheckProgram(cfg) != nil:
-		err = node.CheckProgram(cfg)
+	case nodeIsStopped(err) && host.CheckProgram(cfg) != nil:
+		err = host.CheckProgram(cfg)
 	case nodeIsStopped(err):
 		err = cli.Hint(cli.Errorf("the node of %s is not running", cfg.Department),
 			"systemctl status xinqiao shows whether it waits for disk space, its address or its keys. Otherwise "+

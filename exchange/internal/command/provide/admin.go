@@ -20,7 +20,7 @@ import (
 	"xinqiao/exchange/internal/command/internal/render"
 	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/policy/rule"
 )
 
@@ -179,7 +179,8 @@ func (f *applyFlags) signer(cmd *cobra.Command, engine gm.Engine) (*keyring.Keyr
 	if err != nil {
 		return nil, err
 	}
-	return node.OpenDepartmentKeys(node.Config{Keyring: f.Keyring, PassphraseFile: f.PassphraseFile}, member.SignCert)
+	return host.OpenCertified(host.Config{Keyring: f.Keyring, PassphraseFile: f.PassphraseFile}, gm.Emmansun(),
+		member.SignCert)
 }
 
 // application is what is to be signed: what the first signs is made, the second's read.

@@ -15,7 +15,8 @@ import (
 	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/core/impact"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/editing/publish"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/policy/catalogue"
 )
 
@@ -75,7 +76,7 @@ func checkAgainstLedger(cmd *cobra.Command, items []exchange.CatalogueItem) erro
 			stands = append(stands, e.CatalogueItem)
 		}
 	}
-	if _, err := node.CompareCatalogues(stands, items); err != nil {
+	if _, err := publish.CompareCatalogues(stands, items); err != nil {
 		return err
 	}
 	noteLimits(cmd, governance.ItemsNearLimits(items))
@@ -323,7 +324,7 @@ func newCataloguePublish() *cobra.Command {
 exchanges. Nothing changes if any item is invalid. The catalogue must include every item that a
 source refers to.`,
 		Example: "  xinqiao catalogue publish --config node.yaml",
-		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
+		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg host.Config, _ []string) error {
 			// Here a wrong line has its place in the file.
 			items, drafts, err := governance.ReadCatalogue(cfg.Catalogue, cfg.Department)
 			if err != nil {
@@ -345,7 +346,7 @@ source refers to.`,
 }
 
 // noteCatalogueBreakage lists what publishing a department's items breaks.
-func noteCatalogueBreakage(cmd *cobra.Command, cfg node.Config, items []exchange.CatalogueItem) error {
+func noteCatalogueBreakage(cmd *cobra.Command, cfg host.Config, items []exchange.CatalogueItem) error {
 	s, err := cli.CallNode(cmd.Context(), cfg, admin.Standing(), admin.StandingQuery{Rules: true, Uses: true})
 	if err != nil {
 		return err

@@ -21,7 +21,8 @@ import (
 	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/command/internal/trial"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/editing/itemdraft"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/supply/source/quality"
 	"xinqiao/exchange/internal/supply/table"
 	"xinqiao/policy/rule"
@@ -33,7 +34,7 @@ func newItemCommand() *cobra.Command {
 }
 
 func newItemAdd() *cobra.Command {
-	r, answers := node.ItemDraft{Answers: map[string][]string{}}, map[string]*[]string{}
+	r, answers := itemdraft.Request{Answers: map[string][]string{}}, map[string]*[]string{}
 	cmd := &cobra.Command{
 		Use:   "add CLASS/NAME --config FILE (--file FILE | --query SQL | --response FILE)",
 		Short: "Draft the source mapping, catalogue entry and rule of a new item",
@@ -107,7 +108,7 @@ func itemNameError(item string) error {
 		"use 2 to 48 lower-case letters, digits and hyphens, starting with a letter", name)
 }
 
-func addItem(cmd *cobra.Command, r node.ItemDraft) error {
+func addItem(cmd *cobra.Command, r itemdraft.Request) error {
 	t := &trial.Trial{Dir: filepath.Join(filepath.Dir(r.ConfigPath), "..")}
 	cfg, err := cli.LoadConfig(cmd)
 	if err != nil {
@@ -125,7 +126,7 @@ func addItem(cmd *cobra.Command, r node.ItemDraft) error {
 	if err != nil {
 		return err
 	}
-	if r.Book, err = node.ReadRuleBook(cfg, "", standing); err != nil {
+	if r.Book, err = host.ReadRuleBook(cfg, "", standing); err != nil {
 		return cli.Hint(err, "fix the existing catalogue and rules first")
 	}
 	if r.Provider = standing.Member(cfg.Department).USCC; r.Provider == "" {
@@ -146,7 +147,7 @@ func addItem(cmd *cobra.Command, r node.ItemDraft) error {
 	if inTrial && r.LacksSubject(err) {
 		return cli.Hint(err, render.PopulationHint)
 	}
-	if input, ok := errors.AsType[*node.ItemInputError](err); ok {
+	if input, ok := errors.AsType[*itemdraft.InputError](err); ok {
 		return cli.Usagef(cmd, "missing or invalid input; nothing was written:\n  %s",
 			strings.Join(input.Problems, "\n  "))
 	} else if err != nil {
@@ -193,7 +194,7 @@ Each requester also needs a share grant for the item (xinqiao share request).
 }
 
 // printDraftedItem leaves out the reading if the owner has just confirmed it.
-func printDraftedItem(cmd *cobra.Command, w io.Writer, r node.DraftedItem, confirmed bool) {
+func printDraftedItem(cmd *cobra.Command, w io.Writer, r itemdraft.Result, confirmed bool) {
 	for _, column := range append([]string{r.Subject}, r.OtherSubjects...) {
 		cli.Printf(cmd, w, "subject: %s, in column %s\n", r.Entry.About[0], cli.Visible(column))
 	}
@@ -254,7 +255,7 @@ func publishItems(cmd *cobra.Command, _ []string) error {
 	if err != nil {
 		return err
 	}
-	if _, err := node.ReadRuleBook(cfg, "", standing); err != nil {
+	if _, err := host.ReadRuleBook(cfg, "", standing); err != nil {
 		return err
 	}
 	now := time.Now()

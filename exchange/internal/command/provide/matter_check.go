@@ -19,7 +19,7 @@ import (
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/policy"
 	"xinqiao/policy/matter"
 	"xinqiao/policy/matter/matterfile"
@@ -126,7 +126,7 @@ func reviewMatters(cmd *cobra.Command, texts map[string][]byte, drafts string) e
 }
 
 // readSignableMatters reads the department's definitions, and refuses what xinqiao matter sign would.
-func readSignableMatters(cmd *cobra.Command, cfg node.Config) (map[string][]byte, error) {
+func readSignableMatters(cmd *cobra.Command, cfg host.Config) (map[string][]byte, error) {
 	texts, err := governance.ReadMatters(cfg.Rules)
 	if err != nil {
 		return nil, err

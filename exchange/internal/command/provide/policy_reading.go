@@ -10,14 +10,15 @@ import (
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/render"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/supply/source/department"
 	"xinqiao/policy"
 	"xinqiao/policy/rule"
 )
 
 // showReadings shows a signer how the data is read of each item that gets its first rule.
-func showReadings(cmd *cobra.Command, to io.Writer, cfg node.Config, next governance.Signing,
+func showReadings(cmd *cobra.Command, to io.Writer, cfg host.Config, next governance.Signing,
 	book governance.RuleBook) {
 	if next.Kind != rule.KindRules {
 		return
@@ -29,7 +30,7 @@ func showReadings(cmd *cobra.Command, to io.Writer, cfg node.Config, next govern
 			continue
 		}
 		cli.Printf(cmd, to, "-- how the data of %s is read; this is its first rule\n", item)
-		reports, err := node.CheckSources(cmd.Context(), only, nil)
+		reports, err := maintain.CheckSources(cmd.Context(), only, nil)
 		if err != nil || len(reports) == 0 || reports[0].Profile == nil {
 			cli.Printf(cmd, to, "The data cannot be read on this machine. Before you sign, look at the item in the "+
 				"console, or at xinqiao source check on the node.\n")

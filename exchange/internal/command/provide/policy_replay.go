@@ -13,7 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 )
 
 // newPolicyReplay returns `xinqiao policy replay`: the past under rules that are not
@@ -57,7 +57,7 @@ Decisions that cannot be re-evaluated are counted by reason.`,
 }
 
 // replay asks the node page by page, so that none holds it up.
-func replay(ctx context.Context, cfg node.Config, req admin.ReplayRequest) (all admin.Replayed, err error) {
+func replay(ctx context.Context, cfg host.Config, req admin.ReplayRequest) (all admin.Replayed, err error) {
 	for {
 		page, err := cli.CallNode(ctx, cfg, admin.Replay(), req)
 		if err != nil {

@@ -19,7 +19,7 @@ import (
 	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/core/impact"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/lang"
 	"xinqiao/policy/rule"
 )
@@ -29,7 +29,7 @@ func newPolicyStanding() *cobra.Command {
 		Use:     "standing --config FILE",
 		Short:   "Export a snapshot for signing rules offline",
 		Example: "  xinqiao policy standing --config node.yaml > standing.json",
-		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
+		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg host.Config, _ []string) error {
 			b, err := snapshot.Fetch(cmd.Context(), cfg, admin.StandingQuery{Rules: true, Uses: true})
 			if err != nil {
 				return err
@@ -204,7 +204,7 @@ func (w *signingFlags) checkRevived(cmd *cobra.Command, s *governance.Signing) e
 
 // checkRules is everything that policy check and policy sign require of the rules in dir, or in the configured
 // directory. It returns what they permit and what waits for a signature, and notes what that would break.
-func checkRules(cmd *cobra.Command, cfg node.Config, dir string, s governance.Standing, until time.Time) (
+func checkRules(cmd *cobra.Command, cfg host.Config, dir string, s governance.Standing, until time.Time) (
 	book governance.RuleBook, can []rule.Access, waiting []governance.Signing, err error) {
 	dir = cmp.Or(dir, cfg.Rules)
 	if book, can, err = snapshot.Permits(cfg, dir, s); err != nil { // its examples hold, and both judges agree

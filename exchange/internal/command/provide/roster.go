@@ -21,6 +21,7 @@ import (
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/core/impact"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/policy/authority"
 )
 
@@ -72,7 +73,7 @@ roster.tickets, which contains the names, to the second signer and the node too.
 			if err != nil {
 				return err
 			}
-			next, err := node.NextRosterReinstating(gm.Emmansun(), cfg, s, cli.Now(cmd), end,
+			next, err := host.NextRoster(gm.Emmansun(), cfg, s, cli.Now(cmd), end,
 				cli.ConvertAll[exchange.Operator](reinstate)...)
 			if err != nil {
 				return cli.Advise(err,
@@ -103,7 +104,7 @@ roster.tickets, which contains the names, to the second signer and the node too.
 }
 
 // saySuspended names those who stay suspended.
-func saySuspended(cmd *cobra.Command, cfg node.Config, s governance.Standing, reinstate []string) {
+func saySuspended(cmd *cobra.Command, cfg host.Config, s governance.Standing, reinstate []string) {
 	staff, _ := governance.ReadStaff(gm.Emmansun(), cfg.Rules, s) // the roster was made from it
 	unnamed := map[exchange.Operator]bool{}
 	for _, o := range cfg.Operators {

@@ -14,7 +14,8 @@ import (
 	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/command/internal/tableinput"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/editing/policydraft"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/lang"
 	"xinqiao/policy"
 )
@@ -81,7 +82,8 @@ func (f *rosterImport) run(cmd *cobra.Command, path string) error {
 		return err
 	}
 	var change rostertable.Change
-	write, err := node.EditOperators(cli.ConfigPath(cmd), func(old []node.Operator) (next []node.Operator, err error) {
+	write, err := policydraft.EditOperators(cli.ConfigPath(cmd), func(old []host.Operator) (next []host.Operator,
+		err error) {
 		next, change, err = f.Merge(cmd, data, old)
 		return next, err
 	})

@@ -11,7 +11,8 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/render"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/supply/source/quality"
 )
 
@@ -42,13 +43,13 @@ in the ledger: use a test subject.
 The exit code is 1 if an item cannot be read, or some requests would be denied because of its data.`,
 		Example: `  xinqiao source check --config node.yaml
   xinqiao source check --config node.yaml --item civil/marriage-record --response saved.xml`,
-		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
+		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg host.Config, _ []string) error {
 			if trial.requested() {
 				return trial.run(cmd, cfg)
 			}
 			cli.Notef(cmd, "reading the sources of %s\n", cfg.Department)
 			var printing sync.Mutex
-			reports, err := node.CheckSources(cmd.Context(), cfg, func(item exchange.Item, rows int) {
+			reports, err := maintain.CheckSources(cmd.Context(), cfg, func(item exchange.Item, rows int) {
 				printing.Lock()
 				defer printing.Unlock()
 				cli.Notef(cmd, "%s: %d rows read\n", item, rows)

@@ -14,8 +14,9 @@ import (
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/render"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/core/normalize"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/supply/source"
 	"xinqiao/exchange/internal/supply/source/department"
 	"xinqiao/exchange/internal/supply/source/service"
@@ -64,12 +65,12 @@ func (f *sourceTrial) request(cmd *cobra.Command) (r service.TrialRequest, err e
 	return r, err
 }
 
-func (f *sourceTrial) run(cmd *cobra.Command, cfg node.Config) error {
+func (f *sourceTrial) run(cmd *cobra.Command, cfg host.Config) error {
 	request, err := f.request(cmd)
 	if err != nil {
 		return err
 	}
-	published, drafts, err := node.ReadCatalogue(cfg.Catalogue, cfg.Department)
+	published, drafts, err := governance.ReadCatalogue(cfg.Catalogue, cfg.Department)
 	if err != nil {
 		return err
 	}

@@ -16,11 +16,12 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/command/internal/ca"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/keystore"
 	"xinqiao/exchange/internal/command/internal/pki"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 )
 
 // newInitCommand returns `xinqiao init`: a department's node from nothing to what
@@ -80,7 +81,7 @@ type nodeInit struct {
 	dir, dept, name, nameEN, uscc string
 	raft, peer, web, data         string
 	listen, adminKeys             string
-	advertise                     node.Listen
+	advertise                     host.Listen
 	hosts                         []string
 	synthetic                     bool
 	passphraseFile                string
@@ -169,7 +170,7 @@ func (f *nodeInit) settle(cmd *cobra.Command) error {
 		f.passphraseFile = cfg.PassphraseFile
 	}
 	f.data, f.advertise.Web = filepath.Dir(cfg.Data), cfg.Advertise.Web
-	if cfg.Keyring != filepath.Join(f.dir, pki.KeyringFile) {
+	if cfg.Keyring != filepath.Join(f.dir, ca.KeyringFile) {
 		return cli.Hint(cli.Errorf("%s keeps its keys in %s", path, cfg.Keyring),
 			"create certificate requests for these keys with xinqiao pki csr")
 	}
@@ -238,7 +239,7 @@ func (f *nodeInit) add(path, state, from string) {
 // keyring opens the department's keys, or makes them; never both, and a keyring
 // that does not open is not replaced.
 func (f *nodeInit) keyring(cmd *cobra.Command) (*keyring.Keyring, error) {
-	path := filepath.Join(f.dir, pki.KeyringFile)
+	path := filepath.Join(f.dir, ca.KeyringFile)
 	state := "kept"
 	if _, err := os.Lstat(path); errors.Is(err, fs.ErrNotExist) {
 		state = "made"

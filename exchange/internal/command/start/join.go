@@ -12,13 +12,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/crypto/cert"
+	"xinqiao/exchange/internal/command/internal/ca"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/joinfile"
 	"xinqiao/exchange/internal/command/internal/localnode"
 	"xinqiao/exchange/internal/command/internal/pki"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/maintain"
 )
 
 // newJoinCommand returns `xinqiao join`: from what the authority and the CA have
@@ -83,7 +84,7 @@ func (f *nodeJoin) run(cmd *cobra.Command, now time.Time) error {
 	if err != nil {
 		return err
 	}
-	var in node.Invitation
+	var in maintain.Invitation
 	var crl, webCA []byte
 	if info, err := os.Stat(f.from); f.from != "" && (err != nil || !info.IsDir()) {
 		reply, err := joinfile.Read(f.from, joinfile.Reply)
@@ -99,7 +100,7 @@ func (f *nodeJoin) run(cmd *cobra.Command, now time.Time) error {
 		{pki.GenesisFile, cfg.Genesis, 0o644, true, &in.Genesis},
 		{pki.TrustFile, filepath.Join(base, pki.TrustFile), 0o644, false, &in.Trust},
 		{pki.OrderFile, "", 0, false, &in.Order},
-		{pki.CRLFile, cmp.Or(cfg.CRL, filepath.Join(base, pki.CRLFile)), 0o644,
+		{ca.CRLFile, cmp.Or(cfg.CRL, filepath.Join(base, ca.CRLFile)), 0o644,
 			cfg.CRL != "", &crl},
 		{pki.WebCAFile, filepath.Join(base, pki.WebCAFile), 0o644, false, &webCA},
 		{pki.MembersFile, pki.MembersPath(cfg), 0o644, false, &in.Members}}
@@ -118,7 +119,7 @@ func (f *nodeJoin) run(cmd *cobra.Command, now time.Time) error {
 		return cli.Hintf(cli.Errorf("missing files: %s", strings.Join(missing, ", ")),
 			"certificates come from the CA (xinqiao pki issue), genesis.json from the authority; xinqiao init --dir %s lists the files to send them", base)
 	}
-	j, err := node.CheckInvitation(cfg, in, strings.ToLower(f.digest), now)
+	j, err := maintain.CheckInvitation(cfg, in, strings.ToLower(f.digest), now)
 	if err != nil {
 		return err
 	}
@@ -135,7 +136,7 @@ func (f *nodeJoin) run(cmd *cobra.Command, now time.Time) error {
 			return err
 		}
 	}
-	if err := node.CreateData(cmd.Context(), cfg, localnode.Stopped(cmd.Context())); err != nil {
+	if err := maintain.CreateData(cmd.Context(), cfg, localnode.Stopped(cmd.Context())); err != nil {
 		return err
 	}
 	if f.adminKeys != "" {
@@ -173,7 +174,7 @@ func (f *nodeJoin) read(s *sent) (err error) {
 	return err
 }
 
-func (f *nodeJoin) next(cmd *cobra.Command, j node.Joining) {
+func (f *nodeJoin) next(cmd *cobra.Command, j maintain.Joining) {
 	if f.digest == "" {
 		cli.Notef(cmd, "The genesis file has not been independently confirmed: compare its SM3 by telephone.\n")
 	}
@@ -206,23 +207,24 @@ func (f *nodeJoin) next(cmd *cobra.Command, j node.Joining) {
 // joinError says what to do about what was sent.
 func joinError(err error) error {
 	return pki.Advise(cli.Advise(err,
-		cli.On(node.ErrGenesisDigest, cli.ExitUnverified,
+		cli.On(maintain.ErrGenesisDigest, cli.ExitUnverified,
 			"do not use the file; ask the sharing authority to resend it, and investigate how it was delivered"),
-		cli.On(node.ErrOtherGenesis, cli.ExitUnverified,
+		cli.On(maintain.ErrOtherGenesis, cli.ExitUnverified,
 			"a node cannot change ledgers; run xinqiao init in a new directory"),
-		cli.On(node.ErrNotOurs, cli.ExitUnverified,
+		cli.On(maintain.ErrNotOurs, cli.ExitUnverified,
 			"inspect it with xinqiao pki show FILE, and ask the CA to certify the requests from xinqiao init"),
-		cli.On(node.ErrAddress, cli.ExitUnverified,
+		cli.On(maintain.ErrAddress, cli.ExitUnverified,
 			"fix listen or advertise in node.yaml, "+
 				"or ask the sharing authority to sign the right address (xinqiao member set)"),
-		cli.On(node.ErrGenesis, cli.ExitUnverified, "do not use the file; get genesis.json from the sharing authority"),
+		cli.On(maintain.ErrGenesis, cli.ExitUnverified,
+			"do not use the file; get genesis.json from the sharing authority"),
 		cli.On(governance.ErrOrder, cli.ExitUnverified,
 			"order.xq must be the output of xinqiao member set; the file is optional"),
-		cli.On(node.ErrNotAdmitted, cli.ExitUnverified,
+		cli.On(maintain.ErrNotAdmitted, cli.ExitUnverified,
 			"contact the sharing authority; do not install these files manually"),
 		cli.On(cert.ErrForeign, cli.ExitUnverified,
 			"the certificate and the genesis file belong to different exchanges; contact the sharing authority"),
-		cli.On(node.ErrUnreached, cli.ExitFailed,
+		cli.On(maintain.ErrUnreached, cli.ExitFailed,
 			"check connectivity to the members (their Raft and peer ports), or skip this check with --offline"),
 		cli.On(os.ErrNotExist, cli.ExitFailed, "run xinqiao init to create the missing files")))
 }

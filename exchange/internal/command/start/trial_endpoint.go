@@ -13,7 +13,8 @@ import (
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/command/internal/trial"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/editing/policydraft"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/server"
 	"xinqiao/policy/rule"
 )
@@ -93,8 +94,8 @@ func runTrialEndpoint(cmd *cobra.Command, t *trial.Trial, f endpointFlags, itemN
 	return cli.WriteRaw(cmd, []byte(curl))
 }
 
-func trialEndpoints(requester node.Config) []exchange.Endpoint {
-	i := slices.IndexFunc(requester.Systems, func(s node.System) bool { return s.Name == trial.System })
+func trialEndpoints(requester host.Config) []exchange.Endpoint {
+	i := slices.IndexFunc(requester.Systems, func(s host.System) bool { return s.Name == trial.System })
 	if i < 0 {
 		return nil
 	}
@@ -127,7 +128,7 @@ func refusedEndpoint(cause error) error {
 }
 
 // installEndpoint adds the endpoint unless it exists, and puts it into force. After a failure node.yaml is as it was.
-func installEndpoint(cmd *cobra.Command, t *trial.Trial, requester node.Config, e exchange.Endpoint,
+func installEndpoint(cmd *cobra.Command, t *trial.Trial, requester host.Config, e exchange.Endpoint,
 	exists bool) error {
 	config := t.Config(trial.Requester)
 	if exists {
@@ -138,7 +139,7 @@ func installEndpoint(cmd *cobra.Command, t *trial.Trial, requester node.Config, 
 	if err != nil {
 		return err
 	}
-	entry, err := node.DraftTrialEndpoint(requester, e)
+	entry, err := policydraft.TrialEndpoint(requester, e)
 	if err != nil {
 		return err
 	}
@@ -151,7 +152,7 @@ func installEndpoint(cmd *cobra.Command, t *trial.Trial, requester node.Config, 
 }
 
 // applyTrialSystems puts the requester's configured systems into force, with signatures if it has a signed list.
-func applyTrialSystems(cmd *cobra.Command, t *trial.Trial, requester node.Config) error {
+func applyTrialSystems(cmd *cobra.Command, t *trial.Trial, requester host.Config) error {
 	standing, err := snapshot.Rules(cmd, requester)
 	if err != nil {
 		return err

@@ -14,7 +14,7 @@ import (
 	"xinqiao/exchange/internal/command/internal/render"
 	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/command/internal/trial"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 )
 
 // trialItem is an item of the trial's holder, with the most revealing view of each field that the requester may see.
@@ -33,7 +33,7 @@ func (item trialItem) needsDuty() bool {
 }
 
 // runningHolder returns the holder's active host and its configuration.
-func runningHolder(cmd *cobra.Command, t *trial.Trial) (host exchange.Dept, cfg node.Config, err error) {
+func runningHolder(cmd *cobra.Command, t *trial.Trial) (host exchange.Dept, cfg host.Config, err error) {
 	if err := t.Check(); err != nil {
 		return host, cfg, trialError(err)
 	}
@@ -56,7 +56,7 @@ func publishTrialItems(ctx context.Context, t *trial.Trial, host exchange.Dept) 
 }
 
 func readTrialItem(cmd *cobra.Command, t *trial.Trial, name string) (item trialItem, err error) {
-	var cfg node.Config
+	var cfg host.Config
 	if item.host, cfg, err = runningHolder(cmd, t); err != nil {
 		return item, err
 	}

@@ -15,7 +15,7 @@ import (
 	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/command/internal/trial"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/editing/policydraft"
 	"xinqiao/policy/matter"
 	"xinqiao/policy/matter/matterfile"
 	"xinqiao/policy/rule"
@@ -54,9 +54,9 @@ the holder of its items holder. Repeat the command after you edit the file.`,
 	}, cli.OutputFlag)
 }
 
-func readTrialMatter(cmd *cobra.Command, t *trial.Trial, path string) (m node.TrialMatter, holder exchange.Dept,
+func readTrialMatter(cmd *cobra.Command, t *trial.Trial, path string) (m policydraft.TrialMatter, holder exchange.Dept,
 	err error) {
-	m = node.TrialMatter{Baseline: t.Path("baseline.yaml"), Supervisor: "op-3"}
+	m = policydraft.TrialMatter{Baseline: t.Path("baseline.yaml"), Supervisor: "op-3"}
 	if m.Text, err = fileio.ReadInput(cmd, path, rule.MaxBundle); err != nil {
 		return m, "", err
 	}
@@ -104,7 +104,7 @@ func publishTrialRequester(ctx context.Context, t *trial.Trial, more ...string) 
 }
 
 // grantTrialMatter provides the grants that xinqiao matter check misses, and prints what it still finds then.
-func grantTrialMatter(cmd *cobra.Command, t *trial.Trial, holder exchange.Dept, m node.TrialMatter) error {
+func grantTrialMatter(cmd *cobra.Command, t *trial.Trial, holder exchange.Dept, m policydraft.TrialMatter) error {
 	ctx, check := cmd.Context(), []string{"matter", "check", "-", "--config", t.Config(trial.Requester)}
 	var findings []matterfile.Finding
 	if out, err := t.Run(ctx, string(m.Text), append(check, "-o", "json")...); json.Unmarshal(out, &findings) != nil {

@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
 	"xinqiao/exchange/internal/demo/bench"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 func newBenchExchange() *cobra.Command {
@@ -40,8 +41,8 @@ no overhead.`,
 				return cli.Usagef(cmd, "--seconds %d: want at least 1", seconds)
 			case clients < 1 || clients > 1024:
 				return cli.Usagef(cmd, "--clients %d: want 1 to 1024", clients)
-			case nodes < len(demo.Departments()) || nodes > demo.MaxNodes:
-				return cli.Usagef(cmd, "--nodes %d: want %d to %d", nodes, len(demo.Departments()), demo.MaxNodes)
+			case nodes < len(demodata.Departments()) || nodes > demo.MaxNodes:
+				return cli.Usagef(cmd, "--nodes %d: want %d to %d", nodes, len(demodata.Departments()), demo.MaxNodes)
 			case witnesses != 0 && witnesses < governance.MinWitnesses:
 				return cli.Usagef(cmd, "--witnesses %d: want at least %d, or 0 for all nodes", witnesses,
 					governance.MinWitnesses)
@@ -73,7 +74,7 @@ no overhead.`,
 	flags.StringVar(&profiles, "pprof", "", "directory for each node's CPU and allocation profiles (go tool pprof)")
 	flags.IntVar(&seconds, "seconds", 20, "duration in seconds, at least 1")
 	flags.IntVar(&clients, "clients", 16, "number of concurrent clients, 1 to 1024")
-	flags.IntVar(&nodes, "nodes", len(demo.Departments()), "number of node processes, 6 to 99")
+	flags.IntVar(&nodes, "nodes", len(demodata.Departments()), "number of node processes, 6 to 99")
 	flags.IntVar(&witnesses, "witnesses", 7, "number of nodes that cosign checkpoints; 0 means all")
 	flags.Float64Var(&rate, "rate", 0, "exchanges per second (default: as many as the clients can make)")
 	flags.IntVar(&file, "file", 0, "also transfer a file of this size, in MiB")

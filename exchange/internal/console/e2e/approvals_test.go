@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/policy/rule"
 )
 
@@ -31,14 +32,14 @@ func TestApprovals(t *testing.T) {
 	b := newBrowser(t)
 	w := newWorld(t)
 	for _, role := range []exchange.AdminRole{exchange.AuditAdmin, exchange.SystemAdmin} {
-		w.login(b, demo.Minzheng, role)
+		w.login(b, demodata.Minzheng, role)
 		for _, address := range []string{approvalsPage, rulesPage, approvalsPage + "/shares/x"} {
 			if b.open(address); b.status() != 403 {
 				t.Errorf("%s gets %d for %s", role, b.status(), address)
 			}
 		}
 	}
-	s := w.loginWithSigner(b, demo.Minzheng, exchange.OwnerAdmin)
+	s := w.loginWithSigner(b, demodata.Minzheng, exchange.OwnerAdmin)
 	b.open(approvalsPage)
 	b.wants("没有待办理的共享申请", "没有变更")
 	answerShares(w, b, s)
@@ -49,10 +50,11 @@ func TestApprovals(t *testing.T) {
 // requestShare has a department ask civil affairs for marriage records, and returns the request's page.
 func (w world) requestShare(by exchange.Dept) string {
 	w.t.Helper()
-	info, err := w.Nodes[by].Share(w.t.Context(), governance.ShareAct{Kind: "request", Document: "函〔2026〕12号",
-		Wanted: &governance.CharterGrant{Provider: demo.Minzheng, Requester: by, Item: demo.MarriageRecord,
+	info, err := w.Nodes[by].Publisher().Share(w.t.Context(), governance.ShareAct{Kind: "request",
+		Document: "函〔2026〕12号",
+		Wanted: &governance.CharterGrant{Provider: demodata.Minzheng, Requester: by, Item: demodata.MarriageRecord,
 			Views: []string{"marital_status:value", "spouse_id_no:compare"}, Scenario: "<b>资格审核</b>",
-			Purposes: []exchange.Purpose{demo.StoryPurpose}, Basis: "社会救助暂行办法 第五十八条",
+			Purposes: []exchange.Purpose{demodata.StoryPurpose}, Basis: "社会救助暂行办法 第五十八条",
 			From: time.Now(), To: time.Now().AddDate(1, 0, 0)}})
 	if err != nil {
 		w.t.Fatal(err)
@@ -69,7 +71,7 @@ func (b *tab) pause() {
 }
 
 func answerShares(w world, b *tab, s signerTab) {
-	approved, refused := w.requestShare(demo.Renshe), w.requestShare(demo.Gongan)
+	approved, refused := w.requestShare(demodata.Renshe), w.requestShare(demodata.Gongan)
 	b.open("/console/")
 	b.require(`a[href="` + approved + `"]`)
 	b.open(approvalsPage)
@@ -132,7 +134,7 @@ func answerShares(w world, b *tab, s signerTab) {
 // edit replaces a text in one of the files of the civil affairs node.
 func (w world) edit(name, old, text string) {
 	w.t.Helper()
-	path := filepath.Join(w.NodeDir(demo.Minzheng), name)
+	path := filepath.Join(w.NodeDir(demodata.Minzheng), name)
 	content, err := os.ReadFile(path)
 	if err == nil && !strings.Contains(string(content), old) {
 		err = errors.New(path + " lacks " + old)
@@ -147,7 +149,7 @@ func (w world) edit(name, old, text string) {
 
 func (w world) standing() governance.Standing {
 	w.t.Helper()
-	s, err := w.Nodes[demo.Minzheng].RuleStanding(w.t.Context())
+	s, err := w.Nodes[demodata.Minzheng].Publisher().RuleStanding(w.t.Context())
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -157,12 +159,13 @@ func (w world) standing() governance.Standing {
 // signAsCLI signs the changed rules as xinqiao policy sign does.
 func (w world) signAsCLI(role exchange.AdminRole) {
 	w.t.Helper()
-	path, passphrase := w.keyOf(demo.Minzheng, role)
+	path, passphrase := w.keyOf(demodata.Minzheng, role)
 	keys, err := keyring.Open(path, []byte(passphrase), gm.Emmansun())
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	list, err := governance.Signings(gm.Emmansun(), demo.Minzheng, filepath.Join(w.NodeDir(demo.Minzheng), "rules"),
+	list, err := governance.Signings(gm.Emmansun(), demodata.Minzheng, filepath.Join(w.NodeDir(demodata.Minzheng),
+		"rules"),
 		w.standing(), time.Now(), time.Now().AddDate(0, 6, 0))
 	if err != nil || len(list) != 1 {
 		w.t.Fatalf("%d bundles to sign: %v", len(list), err)
@@ -234,7 +237,7 @@ func signRules(w world, b *tab, s signerTab) {
 }
 
 func signRoster(w world, b *tab, s signerTab) {
-	if _, err := w.Site(demo.Minzheng).Suspend(w.t.Context(), w.HTTP, exchange.AuditAdmin,
+	if _, err := w.Site(demodata.Minzheng).Suspend(w.t.Context(), w.HTTP, exchange.AuditAdmin,
 		admin.Suspension{Operators: []exchange.Operator{clerk}}); err != nil {
 		w.t.Fatal(err)
 	}
@@ -252,7 +255,7 @@ func signRoster(w world, b *tab, s signerTab) {
 	s.inspect("signer-roster")
 	s.sign(b, "新增 1 项", "op-0777", "可以担任 〖", "op-0502")
 
-	w.switchUser(s, b, demo.Minzheng, exchange.SecurityAdmin)
+	w.switchUser(s, b, demodata.Minzheng, exchange.SecurityAdmin)
 	b.click(`a[href="` + rosterPage + `"]`)
 	b.click("#sign")
 	s.sign(b, "op-0777")

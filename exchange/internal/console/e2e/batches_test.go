@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // confirmBatch has a supervisor confirm flagged requests afterwards.
@@ -19,26 +19,26 @@ func confirmBatch(w workbench) {
 	for _, subject := range strangers(w.t, 60)[51:] {
 		w.lookUp(by, subject, "ZJ-BATCH", func(q *exchange.Question) { q.Supervisor = chiefClerk })
 	}
-	w.login(b, demo.Minzheng, exchange.AuditAdmin).await(list, "9 个")
+	w.login(b, demodata.Minzheng, exchange.AuditAdmin).await(list, "9 个")
 	b.click("#flags a")
 	b.wants("9 次查询写明由 " + chiefClerk + " 批准")
 
-	w.asClerk(demo.Zhujian, chiefClerk)
+	w.asClerk(demodata.Zhujian, chiefClerk)
 	b.await("/console/counter", "9 次查询写明由您批准")
 	b.click(`main a[href^="/console/batches/"]`)
 	b.wants("ZJ-BATCH × 9", by+" × 9")
 	b.inspectBoth("batch")
 	address := eval[string](b, "location.pathname")
-	w.login(b, demo.Zhujian, exchange.SecurityAdmin)
+	w.login(b, demodata.Zhujian, exchange.SecurityAdmin)
 	if _, page := w.fetch(b, "POST", address, nil); !strings.Contains(string(page), `id="settled"`) {
 		w.t.Error("another person can confirm the batch")
 	}
-	w.asClerk(demo.Zhujian, chiefClerk)
+	w.asClerk(demodata.Zhujian, chiefClerk)
 	b.open(address)
 	b.click("#confirm")
 	w.s.sign(b, "均经我批准", "ZJ-BATCH × 9")
 	b.require("#settled")
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
 		w.login(b, dept, exchange.AuditAdmin).open(list)
 		b.click("#flags a")
 		b.wants("签名确认其中 9 次查询")
@@ -56,7 +56,7 @@ func confirmBatch(w workbench) {
 func declareTies(w workbench) {
 	const by = "counter-batch"
 	b, relative := w.b, strangers(w.t, 61)[60]
-	w.as(demo.Zhujian, exchange.SecurityAdmin)
+	w.as(demodata.Zhujian, exchange.SecurityAdmin)
 	b.open("/console/roster/edit?id=" + by)
 	b.fill("#relatives", relative.ID+"，12345")
 	b.fill("#administrator", "audit")
@@ -67,12 +67,12 @@ func declareTies(w workbench) {
 	b.fill("#relatives", " ")
 	b.click("#preview")
 	w.s.sign(b, "亲属号码的标记", "audit")
-	if config := w.nodeFile(demo.Zhujian, "node.yaml"); strings.Contains(config, relative.ID) {
+	if config := w.nodeFile(demodata.Zhujian, "node.yaml"); strings.Contains(config, relative.ID) {
 		w.t.Error("the configuration has the number")
 	}
 
 	w.lookUp(by, relative, "ZJ-KIN")
-	w.login(b, demo.Zhujian, exchange.AuditAdmin).await("/console/flags?rule=own-record", "申报的亲属")
+	w.login(b, demodata.Zhujian, exchange.AuditAdmin).await("/console/flags?rule=own-record", "申报的亲属")
 	b.click("#flags a")
 	b.wants("该预警涉及您本人")
 	form := url.Values{"flag": {path.Base(eval[string](b, "location.pathname"))}}

@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 func TestComplaintsInConsole(t *testing.T) {
@@ -21,14 +22,14 @@ func TestComplaintsInConsole(t *testing.T) {
 	defer failOnPanic(t)
 	b := newBrowser(t)
 	c := &city{world: newWorld(t)}
-	c.PublishMatters(t, demo.Zhujian)
-	housing := c.Clients[demo.Zhujian]
+	c.PublishMatters(t, demodata.Zhujian)
+	housing := c.Clients[demodata.Zhujian]
 	plan := demo.HousingPlan("ZJ-1")
 	plan.Parties, plan.Materials = plan.Parties[:1], plan.Materials[:1]
 	filed := must(housing.SubmitCase(t.Context(), demo.SignOnPaper(must(housing.PlanCase(t.Context(), plan)))))
 	must(housing.CloseCase(t.Context(), filed.ID, clerk))
-	must(c.Clients[demo.Renshe].Ask(t.Context(), rand.Text(), exchange.Question{Holder: demo.Minzheng,
-		Item: demo.MarriageRecord, Subject: demo.Wife(), Purpose: demo.StoryPurpose, Matter: demo.StoryMatter,
+	must(c.Clients[demodata.Renshe].Ask(t.Context(), rand.Text(), exchange.Question{Holder: demodata.Minzheng,
+		Item: demodata.MarriageRecord, Subject: demo.Wife(), Purpose: demodata.StoryPurpose, Matter: demo.StoryMatter,
 		Case: "RS-1", Operator: clerk, Views: []exchange.View{{Field: "marital_status", Mode: exchange.Value}}}))
 
 	wife := c.session(fields{"method": "demo", "subject": demo.Wife().ID})
@@ -37,7 +38,8 @@ func TestComplaintsInConsole(t *testing.T) {
 		filed := data[citizen.Complaint](c, wife, "/accesses/"+a.ID+"/complaint", fields{"text": markup})
 		return "/console/complaints/" + filed.ID
 	}
-	household := accesses[slices.IndexFunc(accesses, func(a citizen.Access) bool { return a.Holder == demo.Gongan })]
+	household := accesses[slices.IndexFunc(accesses,
+		func(a citizen.Access) bool { return a.Holder == demodata.Gongan })]
 	sealed, readable := complain(accesses[0]), complain(household)
 	rated := data[citizen.CaseList](c, wife, "/cases", nil).Cases[0].ID
 	data[citizen.Rating](c, wife, "/cases/"+rated+"/rating", fields{"level": "2", "comment": "等了太久"})
@@ -50,12 +52,12 @@ func TestComplaintsInConsole(t *testing.T) {
 	b.lacks("转交")
 	b.inspectBoth("portal-complaint-sealed")
 
-	c.login(b, demo.Zhujian, exchange.AuditAdmin).lacks("/console/complaints")
-	c.login(b, demo.Renshe, exchange.OwnerAdmin).lacks("/console/complaints")
+	c.login(b, demodata.Zhujian, exchange.AuditAdmin).lacks("/console/complaints")
+	c.login(b, demodata.Renshe, exchange.OwnerAdmin).lacks("/console/complaints")
 	if b.open(readable); b.status() != http.StatusForbidden {
 		t.Errorf("an owner opens a complaint: %d", b.status())
 	}
-	c.login(b, demo.Renshe, exchange.SecurityAdmin).wants("答复对", "回访对", "转交密封的投诉")
+	c.login(b, demodata.Renshe, exchange.SecurityAdmin).wants("答复对", "回访对", "转交密封的投诉")
 	b.click(`nav a[href="/console/complaints"]`)
 	b.inspectBoth("complaints")
 
@@ -100,7 +102,7 @@ func (c *city) askDepartments(b *tab, page string, a citizen.Access) {
 	b.fill("#question", question)
 	b.confirm("#ask")
 	for to, want := range map[exchange.Dept]int{a.Requester: http.StatusSeeOther, a.Holder: http.StatusSeeOther,
-		demo.Weijian: http.StatusConflict} {
+		demodata.Weijian: http.StatusConflict} {
 		form := url.Values{"to": {string(to)}, "text": {question}}
 		if status, _ := c.fetch(b, http.MethodPost, page, form); status != want {
 			c.t.Errorf("a question to %s: %d, want %d", to, status, want)
@@ -122,6 +124,6 @@ func (c *city) askDepartments(b *tab, page string, a citizen.Access) {
 		b.open("/console/")
 		b.lacks("问询") // the repeated question made no second task
 	}
-	c.login(b, demo.Renshe, exchange.SecurityAdmin).await(page, reply+strings.ToUpper(string(a.Requester)))
+	c.login(b, demodata.Renshe, exchange.SecurityAdmin).await(page, reply+strings.ToUpper(string(a.Requester)))
 	b.await(page, reply+strings.ToUpper(string(a.Holder)))
 }

@@ -11,6 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger/verify"
 )
@@ -19,7 +20,7 @@ import (
 func counterCertificate(w workbench) {
 	const number = "ZJ-FILED-1"
 	b := w.b
-	w.PublishMatters(w.t, demo.Zhujian)
+	w.PublishMatters(w.t, demodata.Zhujian)
 	w.openCase(demo.StoryMatter, number, demo.HusbandName, demo.Husband())
 	address := eval[string](b, "location.pathname")
 	download := eval[string](b, `document.querySelector("#download-certificate").pathname`)
@@ -27,7 +28,7 @@ func counterCertificate(w workbench) {
 
 	for _, title := range []string{"收到的共享材料证明", "Certificate of the materials"} {
 		page, c := w.downloadCertificate(download)
-		if c.Recipient != demo.Zhujian || c.Omitted != 0 || !hasValue(c, "spouse_name", demo.WifeName) {
+		if c.Recipient != demodata.Zhujian || c.Omitted != 0 || !hasValue(c, "spouse_name", demo.WifeName) {
 			w.t.Errorf("the certificate lacks a material of the case: %+v", c)
 		}
 		for _, m := range c.Materials {
@@ -42,13 +43,13 @@ func counterCertificate(w workbench) {
 		b.click("#language")
 	}
 
-	w.asClerk(demo.Zhujian, usherClerk)
+	w.asClerk(demodata.Zhujian, usherClerk)
 	b.open(address)
 	b.require("#need-applicant-marriage[data-status=withheld]")
 	b.lacks(download)
 	w.counterStatus("GET", download, http.StatusNotFound)
 
-	w.asClerk(demo.Zhujian, firstClerk)
+	w.asClerk(demodata.Zhujian, firstClerk)
 	b.open(address)
 	w.closeCase()
 	b.open(address)

@@ -15,6 +15,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/ledger"
 )
 
@@ -22,8 +23,8 @@ import (
 // are not in force.
 func counterExtension(w workbench) {
 	b := w.b
-	w.PublishMatters(w.t, demo.Zhujian)
-	w.asClerk(demo.Zhujian, firstClerk)
+	w.PublishMatters(w.t, demodata.Zhujian)
+	w.asClerk(demodata.Zhujian, firstClerk)
 	b.click(`a[href$="/new/` + string(demo.StoryMatter) + `"]`)
 	b.fillPerson("applicant-1", demo.HusbandName, demo.Husband())
 	b.fill("#case", "ZJ-LONG-1")
@@ -36,7 +37,7 @@ func counterExtension(w workbench) {
 		b.fillSheet("applicant")
 		b.fill("#witness", witness)
 		b.click("#submit")
-		w.signInTurn(demo.Zhujian, []string{clerk, witness}, "ZJ-LONG-1", demo.HusbandName)
+		w.signInTurn(demodata.Zhujian, []string{clerk, witness}, "ZJ-LONG-1", demo.HusbandName)
 	}
 	sign(firstClerk, secondClerk)
 	b.require("#ending")
@@ -45,7 +46,7 @@ func counterExtension(w workbench) {
 	b.inspectBoth("counter-ending")
 	w.citizenSees(demo.Husband(), "/consents", "有效期至\n"+lastDay.Format("2006年1月2日"))
 
-	w.asClerk(demo.Zhujian, secondClerk)
+	w.asClerk(demodata.Zhujian, secondClerk)
 	b.wants("需要续期")
 	b.inspect("counter-ending-list")
 	b.open(address)
@@ -58,10 +59,10 @@ func counterExtension(w workbench) {
 	}
 	b.lacks("需要续期")
 	b.require("#need-applicant-marriage[data-status=fetched]")
-	restore := w.replaceAdministrators(demo.Minzheng)
+	restore := w.replaceAdministrators(demodata.Minzheng)
 	b.open(address)
 	b.require("#need-applicant-marriage[data-status=fetched]")
-	w.asClerk(demo.Zhujian, usherClerk)
+	w.asClerk(demodata.Zhujian, usherClerk)
 	b.open(address)
 	b.require("#need-applicant-marriage[data-status=withheld]")
 	restore()
@@ -86,15 +87,16 @@ func (b *tab) findsCase(address string, searches ...string) {
 
 // replaceAdministrators gives a department's administrators new keys, so that its rules no longer open.
 func (w workbench) replaceAdministrators(dept exchange.Dept) (restore func()) {
-	ctx, at := w.t.Context(), w.Nodes[demo.Zhujian]
+	ctx, at := w.t.Context(), w.Nodes[demodata.Zhujian]
 	passphrase := must(os.ReadFile(filepath.Join(w.Dir, "authority", "passphrase")))
 	keys := must(keyring.Open(filepath.Join(w.Dir, "authority", "keys.xq"), passphrase, gm.Emmansun()))
 	set := func(m ledger.Member) {
-		standing := must(at.Standing(ctx))
-		must(at.Submit(ctx, must(standing.Order(gm.Emmansun(), keys, w.Now(), standing.Member(dept).Become(m)))))
+		standing := must(at.Cluster().Standing(ctx))
+		must(at.Cluster().Submit(ctx, must(standing.Order(gm.Emmansun(), keys, w.Now(),
+			standing.Member(dept).Become(m)))))
 		w.Sync(w.t, w.Running()...)
 	}
-	before := must(at.Standing(ctx)).ActiveMembers()[dept]
+	before := must(at.Cluster().Standing(ctx)).ActiveMembers()[dept]
 	next := before
 	next.Administrators = slices.Clone(before.Administrators)
 	for i := range next.Administrators {

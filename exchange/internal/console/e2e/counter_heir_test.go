@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/heirtest"
 )
 
@@ -14,7 +15,7 @@ import (
 func counterHeir(w workbench) {
 	b := w.b
 	heirtest.Publish(w.t, w.Cluster, "../../demo/rules/baseline.yaml")
-	w.as(demo.Zhujian, exchange.OwnerAdmin)
+	w.as(demodata.Zhujian, exchange.OwnerAdmin)
 	b.open("/console/matters")
 	b.click(`section a[href$="` + string(demo.StoryMatter) + `"]`)
 	b.wantsValue("#need-2-basis", "deceased")
@@ -23,7 +24,7 @@ func counterHeir(w workbench) {
 	b.require("#need-1-basis[aria-invalid]")
 	b.wants("已故当事人无法签字")
 
-	w.asClerk(demo.Zhujian, firstClerk)
+	w.asClerk(demodata.Zhujian, firstClerk)
 	b.click(`a[href$="/new/` + string(demo.StoryMatter) + `"]`)
 	b.fillPerson("applicant-1", demo.HusbandName, demo.Husband())
 	b.fillPerson("tenant-1", demo.ElderName, demo.Elder())
@@ -47,13 +48,13 @@ func counterHeir(w workbench) {
 	w.s.untilShown("#sign:enabled")
 	w.s.press("#sign")
 	w.s.untilShown("#outcome.done")
-	w.s.unlock(w.clerkKey(demo.Zhujian, secondClerk), passphraseOf(secondClerk), b.base)
+	w.s.unlock(w.clerkKey(demodata.Zhujian, secondClerk), passphraseOf(secondClerk), b.base)
 	w.s.sign(b, "成年人监护人", "已故当事人", "继承", "死亡证明.pdf")
 	b.require("#need-applicant-household[data-status=fetched]")
 	b.wants("正在核实死亡事实")
 	b.inspectBoth("counter-heir-waiting")
 
-	police := w.Clients[demo.Gongan]
+	police := w.Clients[demodata.Gongan]
 	list, _, err := police.Inquiries(w.t.Context(), exchange.Page{})
 	for _, q := range must(list, err) {
 		if q.Subject == demo.Elder() {
@@ -63,6 +64,6 @@ func counterHeir(w workbench) {
 	b.await(eval[string](b, "location.pathname"), "材料齐备")
 	w.closeCase()
 	original := must(os.ReadFile("../../demo/matters/zhujian/" + heirtest.File))
-	w.WriteMatter(w.t, demo.Zhujian, heirtest.File, string(original))
-	w.PublishMatters(w.t, demo.Zhujian)
+	w.WriteMatter(w.t, demodata.Zhujian, heirtest.File, string(original))
+	w.PublishMatters(w.t, demodata.Zhujian)
 }

@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // counterMistyped has the clerk enter another valid number for an applicant, in each way that leaves the name
@@ -14,7 +15,7 @@ import (
 func counterMistyped(w workbench) {
 	const listOnly = "000723009000"
 	b := w.b
-	w.WriteMatter(w.t, demo.Zhujian, listOnly+".yaml", "matter: "+listOnly+`
+	w.WriteMatter(w.t, demodata.Zhujian, listOnly+".yaml", "matter: "+listOnly+`
 lead: zhujian
 purpose: housing-eligibility
 title: {zh: 婚姻核查, en: Marriage check}
@@ -23,8 +24,8 @@ needs:
   - {id: marriage, title: {zh: 婚姻, en: Marriage}, parties: [applicant], type: marriage-certificate, origin: exchange,
      holder: minzheng, item: civil/marriage-history, views: {spouse_name: value}, basis: consent}
 `)
-	w.PublishMatters(w.t, demo.Zhujian)
-	w.asClerk(demo.Zhujian, firstClerk)
+	w.PublishMatters(w.t, demodata.Zhujian)
+	w.asClerk(demodata.Zhujian, firstClerk)
 
 	w.planMistyped(listOnly, demo.Husband())
 	b.fill("#applicant-again", demo.Unmarried().ID)
@@ -47,13 +48,13 @@ needs:
 	w.wantsNothingAbout(demo.Husband(), "counter-unticked")
 
 	w.planMistyped(demo.StoryMatter, demo.Husband())
-	w.Stop(w.t, demo.Gongan)
+	w.Stop(w.t, demodata.Gongan)
 	w.Ready(w.t)
 	w.submitMistyped()
 	b.fill("#form-applicant-phone", "19900000003")
 	b.confirm(`[value="paper applicant household"]`)
 	w.wantsNothingAbout(demo.Husband(), "counter-paper")
-	w.Start(w.t, demo.Gongan)
+	w.Start(w.t, demodata.Gongan)
 	w.Ready(w.t)
 	w.correctMistyped()
 }
@@ -70,9 +71,9 @@ func (w workbench) planMistyped(matter exchange.Matter, typed exchange.Subject) 
 
 func (w workbench) submitMistyped() {
 	w.t.Helper()
-	w.s.unlock(w.clerkKey(demo.Zhujian, firstClerk), passphraseOf(firstClerk), w.b.base)
+	w.s.unlock(w.clerkKey(demodata.Zhujian, firstClerk), passphraseOf(firstClerk), w.b.base)
 	w.b.click("#submit")
-	w.signInTurn(demo.Zhujian, []string{firstClerk, secondClerk}, demo.UnmarriedName)
+	w.signInTurn(demodata.Zhujian, []string{firstClerk, secondClerk}, demo.UnmarriedName)
 }
 
 // wantsNoNumber requires that the witness cannot copy the first entry from the page.

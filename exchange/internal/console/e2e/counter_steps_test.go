@@ -12,8 +12,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // The clerks that enrolClerks adds.
@@ -29,7 +29,7 @@ const (
 
 // enrolClerks puts clerks with keys on the rosters of zhujian and of the service centre, before the nodes start.
 func (w world) enrolClerks() {
-	for _, dept := range []exchange.Dept{demo.Zhujian, demo.Renshe} {
+	for _, dept := range []exchange.Dept{demodata.Zhujian, demodata.Renshe} {
 		site, entries := w.Site(dept), "\noperators:\n"
 		for _, c := range [][2]string{{firstClerk, "case_handler, name: 王敏"}, {secondClerk, "case_handler, name: 赵磊"},
 			{chiefClerk, "supervisor"}, {townClerk, "case_handler, unit: east-town"},
@@ -42,7 +42,8 @@ func (w world) enrolClerks() {
 		}
 		config := strings.Replace(string(must(os.ReadFile(site.Config))), "\noperators:\n", entries, 1)
 		must(0, os.WriteFile(site.Config, []byte(config), 0o600))
-		must(0, site.SignRoster(nil, node.Standing{Origin: w.Origin, Rules: &node.RuleStanding{}}, time.Now()))
+		must(0, site.SignRoster(nil, governance.Standing{Origin: w.Origin, Rules: &governance.RuleStanding{}},
+			time.Now()))
 	}
 }
 
@@ -100,7 +101,7 @@ func (w workbench) openCase(matter exchange.Matter, number, name string, who exc
 func (w workbench) openCaseAs(handler, witness string, matter exchange.Matter, number, name string,
 	who exchange.Subject) {
 	w.t.Helper()
-	w.asClerk(demo.Zhujian, handler)
+	w.asClerk(demodata.Zhujian, handler)
 	w.b.click(`a[href$="/new/` + string(matter) + `"]`)
 	w.b.fillPerson("applicant-1", name, who)
 	w.b.fill("#case", number)
@@ -108,7 +109,7 @@ func (w workbench) openCaseAs(handler, witness string, matter exchange.Matter, n
 	w.b.fillSheet("applicant")
 	w.b.fill("#witness", witness)
 	w.b.click("#submit")
-	w.signInTurn(demo.Zhujian, []string{handler, witness}, number, name, who.ID)
+	w.signInTurn(demodata.Zhujian, []string{handler, witness}, number, name, who.ID)
 	w.b.require("#close")
 }
 

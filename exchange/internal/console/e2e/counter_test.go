@@ -20,6 +20,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/internal/oversight/offline"
 	"xinqiao/exchange/testkit/wait"
@@ -29,16 +30,16 @@ const leaseScan = "%PDF-1.7 the lease at the counter"
 
 // counterFamily takes the application of a mother, for whom an agent signs, and her child.
 func counterFamily(w workbench) {
-	b, ctx, keeper := w.b, w.t.Context(), w.Clients[demo.Minzheng]
-	w.PublishMatters(w.t, demo.Zhujian)
-	file := must(keeper.SendFile(ctx, demo.Wife(), demo.Lease, strings.NewReader(leaseScan), int64(len(leaseScan))))
-	lease := exchange.DepositForm{Item: demo.Lease, Subject: demo.Wife(), Provenance: exchange.OriginalSeen,
+	b, ctx, keeper := w.b, w.t.Context(), w.Clients[demodata.Minzheng]
+	w.PublishMatters(w.t, demodata.Zhujian)
+	file := must(keeper.SendFile(ctx, demo.Wife(), demodata.Lease, strings.NewReader(leaseScan), int64(len(leaseScan))))
+	lease := exchange.DepositForm{Item: demodata.Lease, Subject: demo.Wife(), Provenance: exchange.OriginalSeen,
 		KeepUntil: time.Now().AddDate(1, 0, 0), Fields: []exchange.LicenceField{{Field: "address", Value: "<b>路 1 号"},
 			{Field: "ends_on", Value: "2031-05-31"}, {Field: "scan", Value: file}}}
 	lease.Consent.Channel, lease.Consent.Officers, lease.Consent.Evidence = counterConsent()
 	must(keeper.Deposit(ctx, rand.Text(), lease))
 
-	w.asClerk(demo.Zhujian, firstClerk)
+	w.asClerk(demodata.Zhujian, firstClerk)
 	w.planFamily()
 	address := eval[string](b, "location.pathname")
 	w.submitFamily()
@@ -50,8 +51,8 @@ func counterFamily(w workbench) {
 	if status, zip := w.fetch(b, "GET", download, nil); !bytes.Contains(zip, []byte(leaseScan)) {
 		w.t.Errorf("the lease: status %d, %d bytes", status, len(zip))
 	}
-	w.Sync(w.t, demo.Zhujian)
-	rows, _, err := w.Clients[demo.Zhujian].Search(ctx, exchange.LedgerQuery{Case: "ZJ-COUNTER-1", Kind: "access"})
+	w.Sync(w.t, demodata.Zhujian)
+	rows, _, err := w.Clients[demodata.Zhujian].Search(ctx, exchange.LedgerQuery{Case: "ZJ-COUNTER-1", Kind: "access"})
 	if err != nil || len(rows) != 5 {
 		w.t.Errorf("the ledger has %d accesses, want 5: %v", len(rows), err)
 	}
@@ -60,7 +61,7 @@ func counterFamily(w workbench) {
 			w.t.Errorf("an access is not signed by the clerk and the supervisor: %+v", row)
 		}
 	}
-	rows, _, err = w.Clients[demo.Zhujian].Search(ctx,
+	rows, _, err = w.Clients[demodata.Zhujian].Search(ctx,
 		exchange.LedgerQuery{Kind: "access", Item: "health/birth-certificate"})
 	if err != nil || len(rows) != 2 {
 		w.t.Errorf("%d requests to the register, want the stranger's and the mother's: %v", len(rows), err)
@@ -83,7 +84,7 @@ func counterFamily(w workbench) {
 	b.wantsValue("#form-child-1-child-name", "") // saving the form has not copied it
 	b.inspectBoth("counter-case")
 
-	w.asClerk(demo.Zhujian, usherClerk)
+	w.asClerk(demodata.Zhujian, usherClerk)
 	b.open(address)
 	b.require("#need-applicant-marriage[data-status=withheld]")
 	b.lacks(demo.HusbandName, "路 1 号", download)
@@ -98,7 +99,7 @@ func counterFamily(w workbench) {
 	w.counterStatus("GET", download, http.StatusForbidden)
 
 	w.counterGuards(address, download)
-	w.asClerk(demo.Zhujian, secondClerk)
+	w.asClerk(demodata.Zhujian, secondClerk)
 	b.fill("#search", demo.Child().ID)
 	b.click("#find")
 	if strings.Contains(eval[string](b, "location.href"), demo.Child().ID) {
@@ -117,8 +118,8 @@ func counterFamily(w workbench) {
 	b.click(`a[href="` + address + `"]`)
 	b.lacks(demo.HusbandName, "19900000000")
 	w.counterStatus("GET", download, http.StatusForbidden)
-	w.Sync(w.t, demo.Zhujian)
-	w.login(b, demo.Zhujian, exchange.AuditAdmin)
+	w.Sync(w.t, demodata.Zhujian)
+	w.login(b, demodata.Zhujian, exchange.AuditAdmin)
 	// The first has seen two people's materials and a file; the second, one person's and the closed case.
 	for clerk, reads := range map[string]int{firstClerk: 3, secondClerk: 2} {
 		b.open("/console/ledger?kind=view&operator=" + clerk)
@@ -126,11 +127,11 @@ func counterFamily(w workbench) {
 			w.t.Errorf("%s has %d audited reads of the case, want %d:\n%s", clerk, got, reads, b.text())
 		}
 	}
-	rows, _, err = w.Clients[demo.Zhujian].Search(ctx, exchange.LedgerQuery{Kind: "view", Operator: secondClerk})
+	rows, _, err = w.Clients[demodata.Zhujian].Search(ctx, exchange.LedgerQuery{Kind: "view", Operator: secondClerk})
 	if err != nil || len(rows) != 3 {
 		w.t.Errorf("%v; want the second clerk's search and reads, got %+v", err, rows)
 	}
-	rows, _, err = w.Clients[demo.Zhujian].Search(ctx,
+	rows, _, err = w.Clients[demodata.Zhujian].Search(ctx,
 		exchange.LedgerQuery{Kind: "view", Operator: firstClerk, Subject: demo.Wife().Key()})
 	if err != nil || len(rows) != 2 {
 		w.t.Errorf("%v; want the read and the download under the applicant, got %+v", err, rows)
@@ -188,8 +189,8 @@ func (w workbench) submitFamily() {
 	b.fill("#child-1-number", demo.Unmarried().ID)
 	b.fill("#child-1-view", "agrees")
 	refused("尚不能向登记部门核实")
-	w.Start(w.t, demo.Weijian) // which keeps the register of births
-	defer w.Stop(w.t, demo.Weijian)
+	w.Start(w.t, demodata.Weijian) // which keeps the register of births
+	defer w.Stop(w.t, demodata.Weijian)
 	w.Ready(w.t)
 	refused("未能确认此人可以代签")
 	b.wantsValue("#child-1-number[aria-invalid]", demo.Unmarried().ID)
@@ -210,7 +211,8 @@ func (w workbench) submitFamily() {
 	b.click("#submit")
 	w.s.untilShown("#sign")
 	w.s.inspectOffline("signer-batch")
-	w.signInTurn(demo.Zhujian, []string{firstClerk, chiefClerk, secondClerk}, demo.ChildName, demo.Child().ID, "租赁合同")
+	w.signInTurn(demodata.Zhujian, []string{firstClerk, chiefClerk, secondClerk}, demo.ChildName, demo.Child().ID,
+		"租赁合同")
 	b.wants("材料未齐", "尚未向本部门共享", "本部门自己的记录")
 	b.fill("#result", "approved")
 	b.confirm("#close")
@@ -228,7 +230,7 @@ func (w workbench) counterStatus(method, address string, want int) {
 
 // counterGuards uses the township's clerk, who has an administrator's ID, against the department's case.
 func (w workbench) counterGuards(address, download string) {
-	ctx, site := w.t.Context(), w.Site(demo.Zhujian)
+	ctx, site := w.t.Context(), w.Site(demodata.Zhujian)
 	w.openCaseAs(townClerk, townWitness, demo.StoryMatter, "ZJ-TOWN-1", demo.UnmarriedName, demo.Unmarried())
 	w.b.wantsValue("#form-applicant-name", demo.UnmarriedName)
 	w.b.open("/console/")
@@ -252,12 +254,12 @@ func (w workbench) counterGuards(address, download string) {
 			}
 		}
 	}
-	keys := must(keyring.Open(w.clerkKey(demo.Zhujian, townClerk), []byte(passphraseOf(townClerk)), gm.Emmansun()))
+	keys := must(keyring.Open(w.clerkKey(demodata.Zhujian, townClerk), []byte(passphraseOf(townClerk)), gm.Emmansun()))
 	who := admin.Suspension{Operators: []exchange.Operator{townClerk}}
 	if _, err := node.SuspendBy(ctx, w.HTTP, site.URL, keys, who); err == nil {
 		w.t.Error("a clerk has sent an admin command")
 	}
-	must(w.Nodes[demo.Zhujian].Suspend(ctx, who))
+	must(w.Nodes[demodata.Zhujian].Publisher().Suspend(ctx, who))
 	w.b.open("/console/counter")
 	w.b.require("#code")
 	if _, err := node.LogIn(ctx, w.HTTP, site.URL, keys); err == nil {
@@ -268,7 +270,7 @@ func (w workbench) counterGuards(address, download string) {
 // counterSteps handles a matter in two steps, whose request the holder denies.
 func counterSteps(w workbench) {
 	const code = "000723009000"
-	w.WriteMatter(w.t, demo.Zhujian, code+".yaml", "matter: "+code+`
+	w.WriteMatter(w.t, demodata.Zhujian, code+".yaml", "matter: "+code+`
 lead: zhujian
 purpose: housing-eligibility
 title: {zh: 两级审核, en: Two reviews}
@@ -282,10 +284,10 @@ needs:
   - {id: two, title: {zh: 婚姻, en: Marriage}, parties: [applicant], type: marriage-certificate, origin: exchange,
      holder: minzheng, item: civil/marriage-history, views: {event: value}, basis: consent, step: second}
 `)
-	w.PublishMatters(w.t, demo.Zhujian)
+	w.PublishMatters(w.t, demodata.Zhujian)
 	w.openCase(code, "ZJ-COUNTER-2", demo.ElderName, demo.Elder())
 	w.b.wants("被拒绝", "请管理员排除原因")
-	w.s.unlock(w.clerkKey(demo.Zhujian, firstClerk), passphraseOf(firstClerk), w.b.base)
+	w.s.unlock(w.clerkKey(demodata.Zhujian, firstClerk), passphraseOf(firstClerk), w.b.base)
 	w.b.click(`[value="retry applicant one"]`)
 	w.s.sign(w.b, demo.ElderName)
 	w.b.require("[data-name=pending]")
@@ -297,8 +299,8 @@ needs:
 	w.b.fill("#applicant-witness", secondClerk)
 	w.b.fill("#applicant-again", demo.Elder().ID[:6]+" "+demo.Elder().ID[6:])
 	w.b.click(`[value="name applicant"]`)
-	w.signInTurn(demo.Zhujian, []string{firstClerk, secondClerk}, demo.Elder().ID, "提供部门无法比对")
-	w.s.unlock(w.clerkKey(demo.Zhujian, firstClerk), passphraseOf(firstClerk), w.b.base)
+	w.signInTurn(demodata.Zhujian, []string{firstClerk, secondClerk}, demo.Elder().ID, "提供部门无法比对")
+	w.s.unlock(w.clerkKey(demodata.Zhujian, firstClerk), passphraseOf(firstClerk), w.b.base)
 	w.b.fill("#first-report", "decided-approved")
 	w.b.confirm(`[value="step first"]`)
 	w.b.confirm(`[value="step second"]`)
@@ -314,7 +316,7 @@ func counterPending(w workbench) {
 	const need = `
   - {title: {zh: 户籍, en: Household}, parties: [applicant], type: household-register, origin: exchange,
      holder: gongan, item: population/household-record, views: {name: value}, basis: consent, `
-	w.WriteMatter(w.t, demo.Zhujian, code+".yaml", "matter: "+code+`
+	w.WriteMatter(w.t, demodata.Zhujian, code+".yaml", "matter: "+code+`
 lead: zhujian
 purpose: housing-eligibility
 title: {zh: 联合审核, en: Joint review}
@@ -323,7 +325,7 @@ steps:
   - {id: first, title: {zh: 初审, en: First}, department: zhujian, working_days: 2}
   - {id: second, title: {zh: 复审, en: Second}, department: weijian, working_days: 2, purpose: birth-registration}
 needs:`+need+"id: one, step: first}"+need+"id: two, step: second}\n")
-	w.PublishMatters(w.t, demo.Zhujian)
+	w.PublishMatters(w.t, demodata.Zhujian)
 	w.openCase(code, "ZJ-COUNTER-9", demo.ElderName, demo.Elder())
 	w.b.unfold("details")
 	w.b.confirm(`[value="withdraw applicant 3"]`)
@@ -338,7 +340,7 @@ needs:`+need+"id: one, step: first}"+need+"id: two, step: second}\n")
 
 func counterInquiry(w workbench) {
 	b := w.b
-	w.asClerk(demo.Renshe, firstClerk)
+	w.asClerk(demodata.Renshe, firstClerk)
 	b.click(`a[href="/console/inquiry"]`)
 	b.inspectBoth("counter-inquiry")
 	b.fill("#number", demo.Widow().ID)
@@ -347,7 +349,8 @@ func counterInquiry(w workbench) {
 	w.s.press("#sign")
 	b.until(`document.querySelector("h1").textContent.includes("等待赵磊")`)
 	colleague := newBrowser(w.t)
-	keys := must(keyring.Open(w.clerkKey(demo.Renshe, secondClerk), []byte(passphraseOf(secondClerk)), gm.Emmansun()))
+	keys := must(keyring.Open(w.clerkKey(demodata.Renshe, secondClerk), []byte(passphraseOf(secondClerk)),
+		gm.Emmansun()))
 	colleague.open(must(node.LogIn(w.t.Context(), w.HTTP, b.base, keys)))
 	colleague.click("#enter")
 	colleague.wants("王敏（counter-1）请您见证")
@@ -355,7 +358,7 @@ func counterInquiry(w workbench) {
 	b.click("#cancel")
 	b.wants("王敏")
 	b.click("#submit") // the form is as it was
-	w.signInTurn(demo.Renshe, []string{firstClerk, secondClerk}, "当面核对", demo.Widow().ID)
+	w.signInTurn(demodata.Renshe, []string{firstClerk, secondClerk}, "当面核对", demo.Widow().ID)
 	link := eval[string](b, `document.querySelector("#portal").href`)
 	b.open(link)
 	b.inspect("counter-portal")
@@ -395,7 +398,7 @@ func (w workbench) witnessedAct() {
 	}
 	sign := func(text string, clerks ...string) {
 		for _, clerk := range clerks {
-			w.s.unlock(w.clerkKey(demo.Renshe, clerk), passphraseOf(clerk), b.base)
+			w.s.unlock(w.clerkKey(demodata.Renshe, clerk), passphraseOf(clerk), b.base)
 			w.s.untilShown("#sign:enabled")
 			w.s.wants(text, demo.Widow().ID)
 			w.s.press("#sign")
@@ -416,7 +419,7 @@ func (w workbench) witnessedAct() {
 // counterName confirms a changed name, and then offers that case's scan for another.
 func counterName(w workbench) {
 	b := w.b
-	w.PublishMatters(w.t, demo.Zhujian)
+	w.PublishMatters(w.t, demodata.Zhujian)
 	w.openCase(demo.StoryMatter, "ZJ-NAME-1", "李新名", demo.Husband())
 	scan := scanOf("applicant" + eval[string](b, "location.pathname"))
 	b.wants("姓名不符", "材料未齐")
@@ -425,14 +428,14 @@ func counterName(w workbench) {
 		w.t.Error("a retry is offered beside a mismatch")
 	}
 	b.inspectBoth("counter-name")
-	w.s.unlock(w.clerkKey(demo.Zhujian, firstClerk), passphraseOf(firstClerk), b.base)
+	w.s.unlock(w.clerkKey(demodata.Zhujian, firstClerk), passphraseOf(firstClerk), b.base)
 	b.fill("#applicant-name-reason", "changed-name")
 	b.fill("#applicant-witness", secondClerk)
 	b.fill("#applicant-again", demo.Husband().ID)
 	b.click(`[value="name applicant"]`)
-	w.signInTurn(demo.Zhujian, []string{firstClerk, secondClerk}, "李新名", demo.Husband().ID, "已改名")
+	w.signInTurn(demodata.Zhujian, []string{firstClerk, secondClerk}, "李新名", demo.Husband().ID, "已改名")
 	b.wants("姓名已经两人确认", "赵磊", demo.WifeName)
-	w.s.unlock(w.clerkKey(demo.Zhujian, firstClerk), passphraseOf(firstClerk), b.base)
+	w.s.unlock(w.clerkKey(demodata.Zhujian, firstClerk), passphraseOf(firstClerk), b.base)
 	b.click(`[value="retry applicant household"]`)
 	w.s.sign(b, "李新名")
 	b.require("#need-applicant-household[data-status=fetched]")

@@ -11,13 +11,13 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // showsDecisions finds the requester's verdict and suspension on the pages of both parties.
 func showsDecisions(w world, b *tab, entry uint64) {
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
 		w.login(b, dept, exchange.AuditAdmin)
 		for name, address := range map[string]string{"entry": fmt.Sprint("entries/", entry), "flags": "flags?state=all",
 			"operator": "operators?department=zhujian&operator=op-0417", "report": "report",
@@ -25,10 +25,10 @@ func showsDecisions(w world, b *tab, entry uint64) {
 			b.await("/console/"+address, "结论：违规使用")
 			b.wants("经办人被暂停")
 			b.lacks("与任何办件都无关", "查询与工作无关的人", "未经验证")
-			if b.has(".decisions a") != (dept == demo.Zhujian) {
+			if b.has(".decisions a") != (dept == demodata.Zhujian) {
 				b.t.Errorf("%s at %s: only the requester should have a link to the review", name, dept)
 			}
-			if dept == demo.Minzheng && name == "flag" {
+			if dept == demodata.Minzheng && name == "flag" {
 				b.wants("本节点已验证签名")
 				b.inspect("decided-" + name)
 			}
@@ -65,14 +65,14 @@ func listsLoginsAndActs(w world, b *tab, subject exchange.Subject) {
 		b.open("/console/adminlog?" + query)
 		b.wants(texts...)
 	}
-	w.login(b, demo.Renshe, exchange.AuditAdmin).click("#logout")
-	w.login(b, demo.Renshe, exchange.AuditAdmin).open("/console/adminlog?kind=logout")
+	w.login(b, demodata.Renshe, exchange.AuditAdmin).click("#logout")
+	w.login(b, demodata.Renshe, exchange.AuditAdmin).open("/console/adminlog?kind=logout")
 	b.wants("退出控制台")
 }
 
 // review opens one review of a search with two operators.
 func (tr traffic) review(b *tab) {
-	tr.login(b, demo.Zhujian, exchange.AuditAdmin)
+	tr.login(b, demodata.Zhujian, exchange.AuditAdmin)
 	var addresses [2]string
 	for i := range addresses {
 		b.open("/console/ledger?item=婚姻")
@@ -94,11 +94,11 @@ func (tr traffic) review(b *tab) {
 
 // addNightShift puts two more case handlers on the housing roster, before its node starts.
 func addNightShift(w world) {
-	site := w.Site(demo.Zhujian)
+	site := w.Site(demodata.Zhujian)
 	text, readErr := os.ReadFile(site.Config)
 	changed := strings.Replace(string(text), "operators:\n",
 		"operators:\n- {id: night-1, role: case_handler}\n- {id: night-2, role: case_handler}\n", 1)
-	standing, err := node.FoundingStanding(w.Config(w.t, demo.Zhujian).Genesis)
+	standing, err := governance.FoundingStanding(w.Config(w.t, demodata.Zhujian).Genesis)
 	if err := errors.Join(readErr, err, os.WriteFile(site.Config, []byte(changed), 0o600),
 		site.SignRoster(nil, standing, time.Now())); err != nil {
 		w.t.Fatal(err)
@@ -110,7 +110,7 @@ func ranksFlags(w world, b *tab, people []exchange.Subject) {
 	for i, operator := range []exchange.Operator{"night-1", "night-2"} {
 		w.lookUp(operator, people[i], exchange.Case("ZJ-NIGHT-"+operator))
 	}
-	w.login(b, demo.Minzheng, exchange.SecurityAdmin).await("/console/", "非工作时间查询：2 条待处理")
+	w.login(b, demodata.Minzheng, exchange.SecurityAdmin).await("/console/", "非工作时间查询：2 条待处理")
 	b.require("#tasks li:first-child .serious")
 	if strings.Contains(b.text(), "night-1") {
 		b.t.Errorf("a routine flag has a line of its own:\n%s", b.text())

@@ -10,23 +10,26 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // declareAndRead has the health department read the demo's husband at public security in an emergency.
 func (w world) declareAndRead() (id string) {
 	w.t.Helper()
 	name := exchange.View{Field: "name", Mode: exchange.Value}
-	covered := exchange.Covered{Provider: demo.Gongan, Subject: demo.Husband(), Matter: "000723009000", Case: "JJ-0120",
+	covered := exchange.Covered{Provider: demodata.Gongan, Subject: demo.Husband(), Matter: "000723009000",
+		Case:     "JJ-0120",
 		Purposes: []exchange.Purpose{"emergency-care"}, NotAfter: time.Now().Add(time.Hour), MaxReads: 2,
-		Views: []exchange.ItemView{{Item: demo.HouseholdRecord, View: name},
-			{Item: demo.HouseholdRecord, View: exchange.View{Field: "birth_date", Mode: exchange.Value}}}}
-	health := w.Clients[demo.Weijian]
+		Views: []exchange.ItemView{{Item: demodata.HouseholdRecord, View: name},
+			{Item: demodata.HouseholdRecord, View: exchange.View{Field: "birth_date", Mode: exchange.Value}}}}
+	health := w.Clients[demodata.Weijian]
 	info, err := health.Declare(w.t.Context(), rand.Text(), exchange.EmergencyForm{Covered: covered,
 		Incident: "120-2026-0077", Reason: "unconscious", Officer: clerk, Second: "op-0601"})
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	a, err := health.Ask(w.t.Context(), rand.Text(), exchange.Question{Holder: demo.Gongan, Item: demo.HouseholdRecord,
+	a, err := health.Ask(w.t.Context(), rand.Text(), exchange.Question{Holder: demodata.Gongan,
+		Item:    demodata.HouseholdRecord,
 		Subject: covered.Subject, Purpose: "emergency-care", Matter: covered.Matter, Case: covered.Case,
 		Operator:  clerk,
 		Authority: info.ID, Views: []exchange.View{name}})
@@ -49,13 +52,13 @@ func (b *tab) wantNothingGreen() {
 func TestEmergencyReview(t *testing.T) {
 	t.Parallel()
 	b := newBrowser(t)
-	w := newWorld(t, demo.Weijian)
+	w := newWorld(t, demodata.Weijian)
 	id := w.declareAndRead()
 	address := "/console/emergencies/" + id
 	details := []string{"当事人意识不清", "120-2026-0077", string(clerk), "op-0601", "姓名", "出生日期", "准予", "复核期限",
 		"院前医疗急救"}
 
-	signer := w.loginWithSigner(b, demo.Minzheng, exchange.SecurityAdmin)
+	signer := w.loginWithSigner(b, demodata.Minzheng, exchange.SecurityAdmin)
 	b.open("/console/")
 	b.require(`a[href="` + address + `"]`)
 	b.open("/console/emergencies")
@@ -67,8 +70,9 @@ func TestEmergencyReview(t *testing.T) {
 	b.lacks(demo.Husband().ID, "JJ-0120", "unconscious")
 	b.wantsChinese()
 	b.inspectBoth("emergency-open")
-	w.Sync(t, demo.Gongan)
-	views, _, err := w.Clients[demo.Gongan].Search(t.Context(), exchange.LedgerQuery{Kind: "view", Dept: demo.Gongan})
+	w.Sync(t, demodata.Gongan)
+	views, _, err := w.Clients[demodata.Gongan].Search(t.Context(), exchange.LedgerQuery{Kind: "view",
+		Dept: demodata.Gongan})
 	if err != nil || !slices.ContainsFunc(views, func(r exchange.LedgerRow) bool {
 		return r.Viewing.By == "department:minzheng" && r.Viewing.For["authority"] == id
 	}) {
@@ -100,29 +104,29 @@ func TestEmergencyReview(t *testing.T) {
 	b.wants("一个部门认定不正当")
 
 	w.Sync(t, w.Running()...)
-	w.switchUser(signer, b, demo.Renshe, exchange.SecurityAdmin)
+	w.switchUser(signer, b, demodata.Renshe, exchange.SecurityAdmin)
 	b.open(address)
 	condemn("事件档案中没有急救记录")
 	b.wants("患者清醒，可以征得同意", "不能发起新的应急访问")
 	b.inspectBoth("emergency-unjustified")
 
 	w.Sync(t, w.Running()...)
-	w.login(b, demo.Weijian, exchange.AuditAdmin).open(address)
+	w.login(b, demodata.Weijian, exchange.AuditAdmin).open(address)
 	b.wants(append(details, "须由其他部门复核")...)
 	b.open("/console/emergencies")
 	b.require("#blocked")
 	b.open("/console/ledger?authority=" + id)
 	b.wants("认定不正当")
 	b.wantNothingGreen()
-	w.login(b, demo.Gongan, exchange.AuditAdmin).open(address)
+	w.login(b, demodata.Gongan, exchange.AuditAdmin).open(address)
 	b.wants(append(details, "须由第三方部门复核")...)
 
 	// Without the provider, the requester supplies the details, and the page says so.
-	w.Start(t, demo.Shuiwu) // for the checkpoints
+	w.Start(t, demodata.Shuiwu) // for the checkpoints
 	w.Ready(t)
-	w.Stop(t, demo.Gongan)
+	w.Stop(t, demodata.Gongan)
 	w.lookUp(clerk, demo.Wife(), "ZJ-1") // waits for a leader
 	w.Sync(t, w.Running()...)
-	w.login(b, demo.Zhujian, exchange.AuditAdmin).open(address)
+	w.login(b, demodata.Zhujian, exchange.AuditAdmin).open(address)
 	b.wants(append(details, "的节点取得明细")...)
 }

@@ -11,8 +11,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/policy/misuse"
 )
@@ -22,8 +22,8 @@ func TestFlags(t *testing.T) {
 	t.Parallel()
 	b := newBrowser(t)
 	w := world{nodetest.New(t), t}
-	w.Configure = func(c *node.Config) {
-		if c.Department != demo.Minzheng {
+	w.Configure = func(c *host.Config) {
+		if c.Department != demodata.Minzheng {
 			c.Flags.Disabled = []misuse.Rule{misuse.OffHours} // tests run at any hour
 		}
 	}
@@ -32,10 +32,10 @@ func TestFlags(t *testing.T) {
 		w.Skew.Store(int64(left))
 	}
 	addNightShift(w)
-	w.Start(t, demo.Gongan, demo.Minzheng, demo.Renshe, demo.Zhujian)
+	w.Start(t, demodata.Gongan, demodata.Minzheng, demodata.Renshe, demodata.Zhujian)
 	w.Ready(t)
 
-	w.login(b, demo.Zhujian, exchange.AuditAdmin).open("/console/flags")
+	w.login(b, demodata.Zhujian, exchange.AuditAdmin).open("/console/flags")
 	b.wants("没有待处理的预警")
 	people := strangers(t, 13)
 	for _, subject := range people[:12] {
@@ -99,7 +99,7 @@ func muteAndUnmute(b *tab) {
 
 // watchList has the holder's security administrator watch a subject.
 func watchList(w world, b *tab, subject exchange.Subject) {
-	w.login(b, demo.Minzheng, exchange.SecurityAdmin).open("/console/watchlist")
+	w.login(b, demodata.Minzheng, exchange.SecurityAdmin).open("/console/watchlist")
 	b.wants("名单上还没有任何人")
 	b.fill("#subject", subject.ID[1:])
 	b.fill("#note", "曾受到骚扰")
@@ -128,7 +128,7 @@ func watchList(w world, b *tab, subject exchange.Subject) {
 
 // revealInBulk has the auditor reveal ten subjects, and checks that they cannot silence the flag about themself.
 func revealInBulk(w world, b *tab) {
-	w.login(b, demo.Zhujian, exchange.AuditAdmin).open("/console/ledger?case=ZJ-SNOOP")
+	w.login(b, demodata.Zhujian, exchange.AuditAdmin).open("/console/ledger?case=ZJ-SNOOP")
 	for _, entry := range eval[[]string](b, `[...document.querySelectorAll(".rows .when a")].map(a => a.href)`)[:10] {
 		b.open(entry)
 		b.fill("#reason", "核对投诉")
@@ -159,7 +159,7 @@ func dailySample(w world, b *tab, accesses int) {
 	all := eval[[]string](b, indices)
 
 	w.Skew.Add(int64(untilChinaMidnight(now) + time.Hour))
-	w.login(b, demo.Zhujian, exchange.AuditAdmin)
+	w.login(b, demodata.Zhujian, exchange.AuditAdmin)
 	b.await("/console/", fmt.Sprintf("抽中 5 条访问，共 %d 条", accesses))
 	b.await("/console/sample", "抽取依据")
 	b.inspectBoth("sample")

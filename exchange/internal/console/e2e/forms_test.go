@@ -24,6 +24,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -44,7 +45,7 @@ type typed map[string]string
 
 func mistakes() []mistake {
 	const owner, security, auditor = exchange.OwnerAdmin, exchange.SecurityAdmin, exchange.AuditAdmin
-	const marriages = string(demo.MarriageRecord)
+	const marriages = string(demodata.MarriageRecord)
 	number := "号" + demo.Wife().ID // free text must not contain one
 	totalName := fmt.Sprint("meaning-", crc32.ChecksumIEEE([]byte("total\x00"))>>1)
 	reversed := typed{"from": "2026-02-02", "to": "2026-02-01"}
@@ -55,36 +56,36 @@ func mistakes() []mistake {
 		{"counter_case", workbench.openCaseForm, "#close", "result", typed{"result": ""}},
 		{"counter_inquiry", workbench.inquiryForm, "#submit", "number", typed{"document": "", "number": "9901"}},
 
-		{"catalogue_apply", at(demo.Gongan, owner, "/console/catalogue/minzheng/"+marriages+"/apply"), "#submit",
+		{"catalogue_apply", at(demodata.Gongan, owner, "/console/catalogue/minzheng/"+marriages+"/apply"), "#submit",
 			"scenario", typed{"scenario": number}},
 		{"approvals_share", workbench.shareForm, "#refuse", "article", typed{"article": number}},
 		{"approvals_share", workbench.grantForm, "#submit", "filing", typed{"filing": number}},
-		{"rules_form", at(demo.Minzheng, owner, "/console/rules/edit/minzheng-marriage-01"), "#preview", "per_case",
+		{"rules_form", at(demodata.Minzheng, owner, "/console/rules/edit/minzheng-marriage-01"), "#preview", "per_case",
 			typed{"per_case": "1001"}},
-		{"roster_form", at(demo.Zhujian, owner, "/console/roster/edit"), "#preview", "id", typed{"id": firstClerk}},
-		{"matters_form", at(demo.Zhujian, owner, matterForm), "#preview", "title", typed{"title": number}},
+		{"roster_form", at(demodata.Zhujian, owner, "/console/roster/edit"), "#preview", "id", typed{"id": firstClerk}},
+		{"matters_form", at(demodata.Zhujian, owner, matterForm), "#preview", "title", typed{"title": number}},
 		{"approvals_change", workbench.returnForm, "#return", "reason", typed{"reason": strings.Repeat("长", 5000)}},
-		{"items_new", at(demo.Minzheng, owner, "/console/items/new"), "#upload", "file",
+		{"items_new", at(demodata.Minzheng, owner, "/console/items/new"), "#upload", "file",
 			typed{"code-1": "civil/forms"}},
 		{"items_draft", workbench.mappingForm, "#next", "name-2", typed{"role-1": "subject", "name-2": "?"}},
 		{"items_reading", workbench.readingForm, "#check", totalName, typed{totalName: "很多"}},
 		{"items_declare", workbench.declarationForm, "#publish", "title", typed{"title": ""}},
 		{"approvals_upload", workbench.uploadForm, "#return", "reason", typed{"reason": number}},
-		{"items_view", at(demo.Minzheng, owner, "/console/items/view/"+marriages), "#recall", "from",
+		{"items_view", at(demodata.Minzheng, owner, "/console/items/view/"+marriages), "#recall", "from",
 			typed{"from": ""}},
 
 		{"entry", workbench.entryForm, "#reveal", "reason", typed{"reason": number}},
 		{"entry", workbench.entryForm, "#evidence", "evidence-reason", typed{"evidence-reason": number}},
 		{"ledger", workbench.evidenceForm, "#evidence", "evidence-reason", typed{"evidence-reason": number}},
-		{"ledger", at(demo.Zhujian, auditor, "/console/ledger"), "#search", "q", typed{"q": "nowhere"}},
-		{"ledger", at(demo.Zhujian, auditor, "/console/ledger"), "#apply", "item",
+		{"ledger", at(demodata.Zhujian, auditor, "/console/ledger"), "#search", "q", typed{"q": "nowhere"}},
+		{"ledger", at(demodata.Zhujian, auditor, "/console/ledger"), "#apply", "item",
 			typed{"q": "", "item": "no such item"}},
-		{"flags", at(demo.Zhujian, auditor, "/console/flags"), "#apply", "to", reversed},
-		{"adminlog", at(demo.Zhujian, auditor, "/console/adminlog"), "main form button", "to", reversed},
-		{"report", at(demo.Zhujian, auditor, "/console/report"), "main form button", "month",
+		{"flags", at(demodata.Zhujian, auditor, "/console/flags"), "#apply", "to", reversed},
+		{"adminlog", at(demodata.Zhujian, auditor, "/console/adminlog"), "main form button", "to", reversed},
+		{"report", at(demodata.Zhujian, auditor, "/console/report"), "main form button", "month",
 			typed{"month": "2999-01"}},
-		{"flags_sample", at(demo.Zhujian, auditor, "/console/sample"), "#show", "day", typed{"day": "2020-01-01"}},
-		{"flags_watchlist", at(demo.Minzheng, security, "/console/watchlist"), "#watch", "subject",
+		{"flags_sample", at(demodata.Zhujian, auditor, "/console/sample"), "#show", "day", typed{"day": "2020-01-01"}},
+		{"flags_watchlist", at(demodata.Minzheng, security, "/console/watchlist"), "#watch", "subject",
 			typed{"subject": "9901"}},
 		{"flags_detail", workbench.muteForm, "#mute", "until", typed{"until": "2020-01-01"}},
 		{"review", workbench.reviewForm, "#propose", "propose-text", typed{"propose-text": number}},
@@ -92,14 +93,15 @@ func mistakes() []mistake {
 
 		{"complaint", workbench.complaintForm, "#answer", "answer-text", typed{"answer-text": number}},
 		{"topic", workbench.topicForm, "#accept", "title", typed{"title": number}},
-		{"disclosure_edit", at(demo.Zhujian, owner, registerPage+"/new"), "#save", "content", typed{"content": number}},
+		{"disclosure_edit", at(demodata.Zhujian, owner, registerPage+"/new"), "#save", "content",
+			typed{"content": number}},
 		{"disclosure_draft", workbench.disclosureForm, "#approve", "review", typed{"review": number}},
 	}
 }
 
 // refuseEveryForm has every form of the console refused, and finds its input kept.
 func refuseEveryForm(w workbench) {
-	w.PublishMatters(w.t, demo.Zhujian)
+	w.PublishMatters(w.t, demodata.Zhujian)
 	// matchRoll has the first two refused, and correctRows the third.
 	covered := append([]string{"match", "match_new", "correction"}, nothingToType...)
 	for _, m := range mistakes() {
@@ -275,7 +277,7 @@ func at(dept exchange.Dept, role exchange.AdminRole, address string) func(workbe
 }
 
 func (w workbench) newCaseForm() {
-	w.asClerk(demo.Zhujian, firstClerk)
+	w.asClerk(demodata.Zhujian, firstClerk)
 	w.b.open("/console/counter/new/" + string(demo.StoryMatter))
 }
 
@@ -291,37 +293,37 @@ func (w workbench) openCaseForm() {
 }
 
 func (w workbench) inquiryForm() {
-	w.asClerk(demo.Renshe, firstClerk)
+	w.asClerk(demodata.Renshe, firstClerk)
 	w.b.open("/console/inquiry")
 }
 
 func (w workbench) shareForm() {
-	address := w.requestShare(demo.Renshe)
-	w.login(w.b, demo.Minzheng, exchange.OwnerAdmin).open(address)
+	address := w.requestShare(demodata.Renshe)
+	w.login(w.b, demodata.Minzheng, exchange.OwnerAdmin).open(address)
 }
 
 func (w workbench) grantForm() {
-	w.login(w.b, demo.Minzheng, exchange.OwnerAdmin)
+	w.login(w.b, demodata.Minzheng, exchange.OwnerAdmin)
 	w.b.open("/console/grants?tab=given&q=" + url.QueryEscape("住建 婚姻登记信息"))
 	w.b.click("tbody a")
 	w.b.click("#end")
 }
 
 func (w workbench) returnForm() {
-	w.as(demo.Renshe, exchange.OwnerAdmin)
+	w.as(demodata.Renshe, exchange.OwnerAdmin)
 	w.b.open("/console/roster/edit?id=" + usherClerk)
 	w.b.click("#remove")
 	w.signPreview()
-	w.login(w.b, demo.Renshe, exchange.SecurityAdmin).open(rosterPage)
+	w.login(w.b, demodata.Renshe, exchange.SecurityAdmin).open(rosterPage)
 }
 
 func (w workbench) mappingForm() {
-	w.login(w.b, demo.Minzheng, exchange.OwnerAdmin).open("/console/items/new")
+	w.login(w.b, demodata.Minzheng, exchange.OwnerAdmin).open("/console/items/new")
 	w.uploadExport(writeTemp(w.t, "a.csv", []byte("身份证号,Status\n"+demo.Elder().ID+",在册\n")))
 }
 
 func (w workbench) readingForm() {
-	w.login(w.b, demo.Minzheng, exchange.OwnerAdmin).open("/console/items/new")
+	w.login(w.b, demodata.Minzheng, exchange.OwnerAdmin).open("/console/items/new")
 	w.uploadExport(writeTemp(w.t, "a.csv", []byte("身份证号,金额\n"+demo.Elder().ID+",500\n")))
 	w.shareColumns("2")
 	w.b.click("#next")
@@ -334,7 +336,7 @@ func (w workbench) declarationForm() {
 }
 
 func (w workbench) uploadForm() {
-	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	w.as(demodata.Minzheng, exchange.OwnerAdmin)
 	w.declarationForm()
 	w.declareItem("待更换名册")
 	w.publishItem()
@@ -343,13 +345,13 @@ func (w workbench) uploadForm() {
 	w.b.click("#next")
 	w.s.sign(w.b)
 	address := eval[string](w.b, "location.pathname")
-	w.login(w.b, demo.Minzheng, exchange.SecurityAdmin).open(address)
+	w.login(w.b, demodata.Minzheng, exchange.SecurityAdmin).open(address)
 }
 
 func (w workbench) entryForm() {
 	answer := w.lookUp("op-0502", demo.Widow(), "ZJ-FORMS-2")
-	w.Sync(w.t, demo.Zhujian)
-	w.login(w.b, demo.Zhujian, exchange.AuditAdmin).open(fmt.Sprint("/console/entries/", answer.Receipt.Index))
+	w.Sync(w.t, demodata.Zhujian)
+	w.login(w.b, demodata.Zhujian, exchange.AuditAdmin).open(fmt.Sprint("/console/entries/", answer.Receipt.Index))
 }
 
 func (w workbench) evidenceForm() {
@@ -363,7 +365,7 @@ func (w workbench) reviewForm() {
 }
 
 func (w workbench) muteForm() {
-	b := w.login(w.b, demo.Minzheng, exchange.SecurityAdmin)
+	b := w.login(w.b, demodata.Minzheng, exchange.SecurityAdmin)
 	watched := strangers(w.t, 71)[70]
 	w.fetch(b, http.MethodPost, "/console/watchlist", url.Values{"subject": {watched.ID}, "note": {"曾受到骚扰"}})
 	w.lookUp(clerk, watched, "ZJ-FORMS-3")
@@ -372,36 +374,36 @@ func (w workbench) muteForm() {
 }
 
 func (w workbench) emergencyForm() {
-	name := exchange.ItemView{Item: demo.HouseholdRecord, View: exchange.View{Field: "name", Mode: exchange.Value}}
-	declared := must(w.Clients[demo.Zhujian].Declare(w.t.Context(), rand.Text(), exchange.EmergencyForm{
-		Covered: exchange.Covered{Provider: demo.Gongan, Subject: demo.Husband(), Matter: "000723009000",
+	name := exchange.ItemView{Item: demodata.HouseholdRecord, View: exchange.View{Field: "name", Mode: exchange.Value}}
+	declared := must(w.Clients[demodata.Zhujian].Declare(w.t.Context(), rand.Text(), exchange.EmergencyForm{
+		Covered: exchange.Covered{Provider: demodata.Gongan, Subject: demo.Husband(), Matter: "000723009000",
 			Case: "ZJ-FORMS-4", Purposes: []exchange.Purpose{"emergency-care"}, NotAfter: w.Now().Add(time.Hour),
 			MaxReads: 1, Views: []exchange.ItemView{name}},
 		Incident: "120-2026-0078", Reason: "unconscious", Officer: clerk, Second: "op-0601"}))
 	w.Sync(w.t, w.Running()...)
-	w.login(w.b, demo.Minzheng, exchange.SecurityAdmin).open("/console/emergencies/" + declared.ID)
+	w.login(w.b, demodata.Minzheng, exchange.SecurityAdmin).open("/console/emergencies/" + declared.ID)
 }
 
 func (w workbench) complaintForm() {
-	w.readAt(demo.Gongan, demo.HouseholdRecord, "name")
+	w.readAt(demodata.Gongan, demodata.HouseholdRecord, "name")
 	w.Sync(w.t, w.Running()...)
 	c := &city{world: w.world}
 	person := c.session(fields{"method": "demo", "subject": demo.Husband().ID})
 	access := data[citizen.AccessList](c, person, "/accesses", nil).Accesses[0]
 	filed := data[citizen.Complaint](c, person, "/accesses/"+access.ID+"/complaint", fields{"text": "我没有申请过"})
-	w.login(w.b, demo.Renshe, exchange.SecurityAdmin).open("/console/complaints/" + filed.ID)
+	w.login(w.b, demodata.Renshe, exchange.SecurityAdmin).open("/console/complaints/" + filed.ID)
 }
 
 func (w workbench) topicForm() {
 	c := &city{world: w.world}
 	person := c.session(fields{"method": "demo", "subject": demo.Husband().ID})
 	filed := data[citizen.Topic](c, person, "/topics", fields{"title": "停车费标准", "text": "请公开"})
-	w.login(w.b, demo.Renshe, exchange.OwnerAdmin).open(registerPage + "/topics/" + filed.ID)
+	w.login(w.b, demodata.Renshe, exchange.OwnerAdmin).open(registerPage + "/topics/" + filed.ID)
 }
 
 func (w workbench) disclosureForm() {
-	p := publisher{city: &city{world: w.world}, b: w.login(w.b, demo.Zhujian, exchange.OwnerAdmin)}
+	p := publisher{city: &city{world: w.world}, b: w.login(w.b, demodata.Zhujian, exchange.OwnerAdmin)}
 	p.draft("公租房房源", firstText)
 	address := registerPage + "/drafts/" + p.pageID()
-	w.login(w.b, demo.Zhujian, exchange.SecurityAdmin).open(address)
+	w.login(w.b, demodata.Zhujian, exchange.SecurityAdmin).open(address)
 }

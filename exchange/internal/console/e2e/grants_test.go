@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // find searches the catalogue and opens the first item.
@@ -50,7 +51,7 @@ func (w workbench) act(action string, fields ...string) {
 
 func applyAndWithdraw(w workbench) {
 	b := w.b
-	w.as(demo.Gongan, exchange.OwnerAdmin)
+	w.as(demodata.Gongan, exchange.OwnerAdmin)
 	b.open("/console/catalogue?q=" + url.QueryEscape("民政　ＳＰＯＵＳＥ"))
 	b.wants("婚姻登记信息")
 	b.lacks("户籍信息", "最低生活保障证")
@@ -73,14 +74,15 @@ func applyAndWithdraw(w workbench) {
 	b.inspectBoth("apply")
 	form := eval[string](b, "location.pathname")
 	b.fill(`[value="months_paid:predicate:months_paid>=12"]`, "")
-	b.fill(`[value="`+string(demo.StoryPurpose)+`"]`, "")
+	b.fill(`[value="`+string(demodata.StoryPurpose)+`"]`, "")
 	request := w.submitApplication("提出申请", "(renshe)", "是否 ≥ 12")
 
 	for change, want := range map[string]string{"": "已就相同用途申请过", "view": "至少勾选一个字段", "purpose": "至少勾选一个用途",
 		"view=salary:value": "内容已发生变化", "last=2020-01-01": "不能早于", "first=soon": "起止日期", "basis= ": "使用依据：请填写",
 		"scenario=" + demo.Wife().ID: "使用场景：文字中含有身份证号码"} {
-		values := url.Values{"view": {"months_paid:value"}, "purpose": {string(demo.StoryPurpose)}, "scenario": {"审核"},
-			"basis": {"第七条"}, "document": {"13号函"}, "first": {"2020-01-01"}, "last": {"2120-01-01"}}
+		values := url.Values{"view": {"months_paid:value"}, "purpose": {string(demodata.StoryPurpose)},
+			"scenario": {"审核"},
+			"basis":    {"第七条"}, "document": {"13号函"}, "first": {"2020-01-01"}, "last": {"2120-01-01"}}
 		name, value, set := strings.Cut(change, "=")
 		if values.Del(name); set {
 			values.Set(name, value)
@@ -92,12 +94,12 @@ func applyAndWithdraw(w workbench) {
 		}
 	}
 
-	_, err := w.Nodes[demo.Renshe].Share(w.t.Context(),
+	_, err := w.Nodes[demodata.Renshe].Publisher().Share(w.t.Context(),
 		governance.ShareAct{Kind: "missing", Request: path.Base(request), Text: "使用人员范围"})
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	w.Sync(w.t, demo.Gongan)
+	w.Sync(w.t, demodata.Gongan)
 	b.open("/console/")
 	b.click(`#tasks a[href$="` + path.Base(request) + `"]`)
 	b.click("#complete")
@@ -123,7 +125,7 @@ func manageGrant(w workbench) {
 		}
 		w.Sync(w.t, w.Running()...)
 	}
-	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	w.as(demodata.Minzheng, exchange.OwnerAdmin)
 	open()
 	b.lacks(`id="narrow"`, "90 天未使用")
 	w.act("suspend", "reason", "article")
@@ -134,7 +136,7 @@ func manageGrant(w workbench) {
 	w.Skew.Add(int64(340 * 24 * time.Hour))
 	w.Ready(w.t)
 	wantOutcome("GRANT-3", exchange.Allowed)
-	w.as(demo.Minzheng, exchange.SecurityAdmin)
+	w.as(demodata.Minzheng, exchange.SecurityAdmin)
 	b.open("/console/grants")
 	b.wants("个字段未使用")
 	b.inspectBoth("grants")
@@ -155,14 +157,14 @@ func manageGrant(w workbench) {
 // seeMembers stops a node that cosigning needs.
 func seeMembers(w workbench) {
 	b := w.b
-	w.as(demo.Zhujian, exchange.OwnerAdmin)
+	w.as(demodata.Zhujian, exchange.OwnerAdmin)
 	b.wants("税务：无法连接")
 	b.lacks("运行正常")
 	b.inspectBoth("today-owner")
 	b.open("/console/members")
 	b.wants("4 / 6", "民政 → 住建", "再有一个节点故障", "节点证书", "公安向住建共享户籍信息", "即将到期")
 	b.inspectBoth("members")
-	w.Stop(w.t, demo.Renshe)
+	w.Stop(w.t, demodata.Renshe)
 	b.await("/console/members", "3 / 6")
 	b.wants("人社\t无法连接", "数据交换已停止")
 }

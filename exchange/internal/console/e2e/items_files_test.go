@@ -13,7 +13,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/loopback"
 )
 
@@ -30,10 +30,10 @@ func (w workbench) editFile(path, from, to string) (restore func()) {
 }
 
 func (w workbench) itemRefusals() {
-	b, cfg := w.b, w.Config(w.t, demo.Minzheng)
+	b, cfg := w.b, w.Config(w.t, demodata.Minzheng)
 	csv := func(text string) string { return writeTemp(w.t, "a.csv", []byte(text)) }
 	good := "身份证号,状态\n" + strangers(w.t, 1)[0].ID + ",在册\n"
-	w.as(demo.Minzheng, exchange.SecurityAdmin)
+	w.as(demodata.Minzheng, exchange.SecurityAdmin)
 	b.open("/console/items/new")
 	for content, want := range map[string]string{"": "表格为空", "姓名,状态\n甲,在册\n": "没有哪一列", "PK\x03\x04x": "工作簿已损坏",
 		"身份证号,状态\n": "没有可读取的数据"} {
@@ -79,13 +79,15 @@ func (w workbench) itemRefusals() {
 
 // refuseWithdrawnCode tries to supply, with one signature, the data of a withdrawn item whose rule is still in force.
 func (w workbench) refuseWithdrawnCode(file string) {
-	code := string(demo.MarriageRecord)
-	publish := func() { must(admin.PublishCatalogue().Call(w.t.Context(), w.Admin(w.t, demo.Minzheng), admin.None{})) }
+	code := string(demodata.MarriageRecord)
+	publish := func() {
+		must(admin.PublishCatalogue().Call(w.t.Context(), w.Admin(w.t, demodata.Minzheng), admin.None{}))
+	}
 	defer publish()
 	defer func() {
-		must(admin.ConfirmRestoreHold().Call(w.t.Context(), w.Admin(w.t, demo.Minzheng), "withdrawn:"+code))
+		must(admin.ConfirmRestoreHold().Call(w.t.Context(), w.Admin(w.t, demodata.Minzheng), "withdrawn:"+code))
 	}()
-	defer w.editFile(w.Config(w.t, demo.Minzheng).Catalogue, code, code+"-renamed")()
+	defer w.editFile(w.Config(w.t, demodata.Minzheng).Catalogue, code, code+"-renamed")()
 	publish()
 	w.b.open("/console/items/new")
 	w.b.fill("#code-1", code)
@@ -121,7 +123,7 @@ func (w workbench) postgres(sql string) (address string, log func() string) {
 }
 
 func (w workbench) databaseItem() {
-	b, cfg, id := w.b, w.Config(w.t, demo.Minzheng), strangers(w.t, 1)[0].ID
+	b, cfg, id := w.b, w.Config(w.t, demodata.Minzheng), strangers(w.t, 1)[0].ID
 	var elders []string
 	for _, person := range strangers(w.t, 120) {
 		elders = append(elders, person.ID)
@@ -129,17 +131,19 @@ func (w workbench) databaseItem() {
 	address, log := w.postgres(`CREATE VIEW "低保 ""名册" AS SELECT '` + id + `'::text AS sfzh, 812.5 AS 金额, 2 AS 人数;
 		CREATE VIEW 高龄 AS SELECT unnest('{` + strings.Join(elders, ",") + `,NULL}'::text[]) AS sfzh, 100 AS 金额`)
 	urlFile := writeTemp(w.t, "db.url", []byte("postgres://reader@"+address+"/postgres?sslmode=disable"))
-	publish := func() { must(admin.PublishCatalogue().Call(w.t.Context(), w.Admin(w.t, demo.Minzheng), admin.None{})) }
+	publish := func() {
+		must(admin.PublishCatalogue().Call(w.t.Context(), w.Admin(w.t, demodata.Minzheng), admin.None{}))
+	}
 	from, to := "\nsources:\n", "\nsources:\n  relief: {database: {url_file: "+urlFile+", queries: {}}}\n"
 	if len(cfg.Sources) == 0 {
 		from = ""
 	}
 	defer publish()
 	defer w.editFile(cfg.Catalogue, "", "")()
-	loseSource := w.editFile(w.Site(demo.Minzheng).Config, from, to)
+	loseSource := w.editFile(w.Site(demodata.Minzheng).Config, from, to)
 	defer loseSource()
 	publish()
-	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	w.as(demodata.Minzheng, exchange.OwnerAdmin)
 	b.open("/console/items/new")
 	b.click("#connect")
 	eval[string](b, `document.querySelector("#table option").value = "(SELECT 1)"`)

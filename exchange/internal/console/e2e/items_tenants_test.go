@@ -11,7 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 const tenantsTitle, rareStatus = "公租房承租人名册", "亲属代住"
@@ -39,7 +39,7 @@ func (w workbench) tenants(cancelled int) string {
 // correctTenants publishes December's register, corrects it after January's, and puts December's back.
 func correctTenants(w workbench) {
 	b, december := w.b, w.tenants(0)
-	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	w.as(demodata.Minzheng, exchange.OwnerAdmin)
 	b.open("/console/items/new")
 	w.uploadExport(december)
 	w.shareColumns("1", "3")
@@ -49,7 +49,7 @@ func correctTenants(w workbench) {
 	page := "/console/items/view/" + string(item)
 
 	w.submitExport(w.tenants(12))
-	w.as(demo.Minzheng, exchange.SecurityAdmin)
+	w.as(demodata.Minzheng, exchange.SecurityAdmin)
 	b.click(`#tasks a[href*="/uploads/"]`)
 	b.click("#sign")
 	w.s.sign(b, "13 名有变化")
@@ -66,14 +66,15 @@ func correctTenants(w workbench) {
 	b.inspectBoth("tenants-older-file")
 	b.click("#discard")
 	w.submitExport(december)
-	pattern := filepath.Join(filepath.Dir(w.Config(w.t, demo.Minzheng).Catalogue), "exports", "*"+path.Base(page)+"*")
+	pattern := filepath.Join(filepath.Dir(w.Config(w.t, demodata.Minzheng).Catalogue), "exports",
+		"*"+path.Base(page)+"*")
 	copied := must(filepath.Glob(pattern))
 	w.withdrawTenants(page)
 	if left := must(filepath.Glob(pattern)); len(copied) != 2 || len(left) > 0 {
 		w.t.Errorf("of the export's files %q, the withdrawal has left %q", copied, left)
 	}
 
-	w.login(b, demo.Minzheng, exchange.AuditAdmin).open("/console/loads")
+	w.login(b, demodata.Minzheng, exchange.AuditAdmin).open("/console/loads")
 	b.click("#unused")
 	b.wants(tenantsTitle, "签名人已放弃", "目录项已撤回", "302 行")
 	b.inspectBoth("loads-unused")
@@ -122,9 +123,9 @@ func (w workbench) submitExport(path string) {
 // answerQuestion has the security administrator answer what January's register has raised, and the owner agree.
 func (w workbench) answerQuestion(page string) {
 	b, task := w.b, `#tasks a[href="`+page+`"]`
-	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	w.as(demodata.Minzheng, exchange.OwnerAdmin)
 	b.require(task)
-	w.as(demo.Minzheng, exchange.SecurityAdmin)
+	w.as(demodata.Minzheng, exchange.SecurityAdmin)
 	b.click(task)
 	b.wants("已注销，该行计入吗")
 	b.lacks("in_force", "告知系统管理员")
@@ -145,7 +146,7 @@ func (w workbench) answerQuestion(page string) {
 	w.tick("第 201 行", "稍后")
 	b.click("#answer")
 	w.s.sign(b)
-	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	w.as(demodata.Minzheng, exchange.OwnerAdmin)
 	b.click(`#tasks a[href*="/uploads/"]`)
 	b.inspectBoth("tenants-answer")
 	b.click("#sign")
@@ -182,7 +183,7 @@ func (w workbench) signRevision(screenshot string, edits ...string) {
 	b.fill("#noStateSecret input", "")
 	b.click("#publish")
 	w.s.sign(b, edits...)
-	w.as(demo.Minzheng, exchange.SecurityAdmin)
+	w.as(demodata.Minzheng, exchange.SecurityAdmin)
 	b.click(`#tasks a[href*="/uploads/"]`)
 	b.wants(edits...)
 	b.inspect(screenshot)
@@ -193,9 +194,9 @@ func (w workbench) signRevision(screenshot string, edits ...string) {
 
 // withdrawTenants withdraws the item while the catalogue's file has an unpublished edit.
 func (w workbench) withdrawTenants(page string) {
-	b, catalogue := w.b, w.Config(w.t, demo.Minzheng).Catalogue
+	b, catalogue := w.b, w.Config(w.t, demodata.Minzheng).Catalogue
 	w.editFile(catalogue, tenantsTitle, tenantsTitle+"（修订）")
-	b.open("/console/items/withdraw/" + string(demo.MarriageRecord))
+	b.open("/console/items/withdraw/" + string(demodata.MarriageRecord))
 	b.wants("规则 minzheng-marriage-01", "的授权")
 	b.inspectBoth("items-withdraw")
 	b.open(page)
@@ -204,7 +205,7 @@ func (w workbench) withdrawTenants(page string) {
 	b.click("#withdraw")
 	w.s.sign(b, "撤回目录项", tenantsTitle)
 	b.lacks(tenantsTitle)
-	must(admin.PublishCatalogue().Call(w.t.Context(), w.Admin(w.t, demo.Minzheng), admin.None{}))
+	must(admin.PublishCatalogue().Call(w.t.Context(), w.Admin(w.t, demodata.Minzheng), admin.None{}))
 	b.open("/console/items")
 	b.lacks(tenantsTitle)
 }

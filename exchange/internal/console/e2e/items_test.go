@@ -11,7 +11,7 @@ import (
 	"github.com/xuri/excelize/v2"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // workbook writes a file in which each of the sheets has the rows, and returns its path.
@@ -118,7 +118,7 @@ func (w workbench) items() {
 	}
 	rows[9][3], rows[11][0] = "一千多", "９"+rows[11][0][1:]
 	rows[12][5] = "已注销"
-	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	w.as(demodata.Minzheng, exchange.OwnerAdmin)
 	b.open("/console/items/new")
 	b.inspectBoth("items-new")
 	w.uploadExport(w.workbook(rows, "去年", "今年"))
@@ -188,7 +188,7 @@ func (w workbench) monthSheets() {
 	for i, person := range strangers(w.t, 12) {
 		rows = append(rows, []string{person.ID, fmt.Sprintf("王%c", '一'+rune(i)), fmt.Sprint(100 + i)})
 	}
-	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	w.as(demodata.Minzheng, exchange.OwnerAdmin)
 	b.open("/console/items/new")
 	w.uploadExport(w.workbook(rows, "1月", "2月", "3月"))
 	b.fill("#table", "3月")
@@ -218,7 +218,7 @@ func (w workbench) countersignUpload() string {
 	if b.has("#sign") {
 		w.t.Error("the first signer is offered the second signature too")
 	}
-	w.as(demo.Minzheng, exchange.SecurityAdmin)
+	w.as(demodata.Minzheng, exchange.SecurityAdmin)
 	b.open("/console/approvals")
 	b.inspect("approvals-uploads")
 	b.click("#uploads a")
@@ -240,7 +240,7 @@ func (w workbench) auditLoads(item exchange.Item, hash string) {
 	b.inspect("items-recall-load")
 	w.dropDraft()
 
-	w.login(b, demo.Minzheng, exchange.AuditAdmin).open("/console/adminlog")
+	w.login(b, demodata.Minzheng, exchange.AuditAdmin).open("/console/adminlog")
 	b.wants("临时救助名册 " + hash[:4])
 	b.require(`#events [title^="` + string(item) + `"]`)
 	b.open("/console/loads")
@@ -255,9 +255,9 @@ func (w workbench) auditLoads(item exchange.Item, hash string) {
 }
 
 func (w workbench) recallItem() {
-	b, address := w.b, "/console/items/view/"+string(demo.MarriageRecord)
+	b, address := w.b, "/console/items/view/"+string(demodata.MarriageRecord)
 	w.lookUp(clerk, strangers(w.t, 40)[39], "ITEMS-RECALL-1")
-	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	w.as(demodata.Minzheng, exchange.OwnerAdmin)
 	b.open(address)
 	eval[bool](b, `document.querySelector("main details").open = true`)
 	b.fill("#from", w.anHourAgo())
@@ -267,7 +267,7 @@ func (w workbench) recallItem() {
 	if b.wants("召回等待第二个签名"); b.has("#second") {
 		w.t.Error("the owner is offered the second signature too")
 	}
-	w.as(demo.Minzheng, exchange.SecurityAdmin)
+	w.as(demodata.Minzheng, exchange.SecurityAdmin)
 	b.open("/console/")
 	b.click(`a[href="` + address + `"]`)
 	b.click("#second")

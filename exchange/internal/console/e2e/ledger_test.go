@@ -21,6 +21,7 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger/verify"
 )
@@ -34,11 +35,11 @@ type traffic struct {
 func newTraffic(w world) traffic {
 	w.t.Helper()
 	view := exchange.View{Field: "marital_status", Mode: exchange.Value}
-	consent, err := w.Clients[demo.Zhujian].Register(w.t.Context(), "first-consent", exchange.ConsentForm{
-		Covered: exchange.Covered{Provider: demo.Minzheng, Subject: demo.Wife(), Matter: demo.StoryMatter,
+	consent, err := w.Clients[demodata.Zhujian].Register(w.t.Context(), "first-consent", exchange.ConsentForm{
+		Covered: exchange.Covered{Provider: demodata.Minzheng, Subject: demo.Wife(), Matter: demo.StoryMatter,
 			Case:     "000417",
-			Purposes: []exchange.Purpose{demo.StoryPurpose}, NotAfter: time.Now().Add(72 * time.Hour), MaxReads: 5,
-			Views: []exchange.ItemView{{Item: demo.MarriageRecord, View: view}}},
+			Purposes: []exchange.Purpose{demodata.StoryPurpose}, NotAfter: time.Now().Add(72 * time.Hour), MaxReads: 5,
+			Views: []exchange.ItemView{{Item: demodata.MarriageRecord, View: view}}},
 		Channel: "window", Officers: []exchange.Operator{clerk, "op-0502"}, Notice: demo.Told(),
 		Evidence: demo.NewScan()})
 	if err != nil {
@@ -57,7 +58,7 @@ func TestLedgerPages(t *testing.T) {
 	t.Parallel()
 	b := newBrowser(t)
 	w := newWorld(t)
-	w.login(b, demo.Zhujian, exchange.AuditAdmin)
+	w.login(b, demodata.Zhujian, exchange.AuditAdmin)
 	for address, empty := range map[string]string{"/console/ledger": "还没有任何访问记录", "/console/operators": "没有访问",
 		"/console/report": "没有访问", "/console/": "目前没有待您处理的事项"} {
 		b.open(address)
@@ -239,16 +240,16 @@ func (tr traffic) why(b *tab) {
 	b.wants("履行法定职责", "由需求部门自行登记", "公共租赁住房管理办法 第七条", "审核申请人的婚姻状况")
 	b.inspect("entry-duty")
 
-	tr.login(b, demo.Minzheng, exchange.AuditAdmin).open(fmt.Sprint("/console/entries/", tr.consented))
+	tr.login(b, demodata.Minzheng, exchange.AuditAdmin).open(fmt.Sprint("/console/entries/", tr.consented))
 	b.wants("个人信息查询告知书", "op-0417、op-0502", "minzheng-marriage-01")
-	tr.login(b, demo.Gongan, exchange.AuditAdmin).open(fmt.Sprint("/console/entries/", tr.consented))
+	tr.login(b, demodata.Gongan, exchange.AuditAdmin).open(fmt.Sprint("/console/entries/", tr.consented))
 	b.wants("本节点没有该条目的明细")
 	b.lacks("op-0417", audit.Mask(demo.Wife().ID))
 	for address, rows := range map[string]int{"/console/ledger": 0, "/console/ledger?scope=all": 14} {
 		b.open(address)
 		b.wantsRows(rows)
 	}
-	b.base = tr.Site(demo.Zhujian).URL
+	b.base = tr.Site(demodata.Zhujian).URL
 }
 
 func (tr traffic) reveal(b *tab) {
@@ -371,11 +372,11 @@ func (tr traffic) report(b *tab) {
 
 func (tr traffic) suspended(b *tab) {
 	who := admin.Suspension{Operators: []exchange.Operator{clerk}}
-	if _, err := tr.Site(demo.Zhujian).Suspend(b.t.Context(), tr.HTTP, exchange.SecurityAdmin, who); err != nil {
+	if _, err := tr.Site(demodata.Zhujian).Suspend(b.t.Context(), tr.HTTP, exchange.SecurityAdmin, who); err != nil {
 		b.t.Fatal(err)
 	}
 	denied := tr.lookUp(clerk, demo.Wife(), "ZJ-4").Receipt.Index
-	tr.login(b, demo.Minzheng, exchange.AuditAdmin).await(fmt.Sprint("/console/entries/", denied), "当时已被暂停")
+	tr.login(b, demodata.Minzheng, exchange.AuditAdmin).await(fmt.Sprint("/console/entries/", denied), "当时已被暂停")
 }
 
 // keyboard searches and opens a row with Tab and Enter alone.

@@ -20,6 +20,7 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/matches"
 )
 
@@ -56,18 +57,18 @@ func registered() string {
 }
 
 func (w workbench) writeRegister(rows string) {
-	file := filepath.Join(w.NodeDir(demo.Minzheng), "married.csv")
+	file := filepath.Join(w.NodeDir(demodata.Minzheng), "married.csv")
 	text := []byte("id,name\n" + rows)
 	must(0, os.WriteFile(file, text, 0o600))
 	must(0, os.WriteFile(file+".sm3", fmt.Appendf(nil, "%x\n", gm.Emmansun().Sum(text)), 0o600))
-	must(admin.ReloadSources().Call(w.t.Context(), w.Admin(w.t, demo.Minzheng), admin.None{}))
+	must(admin.ReloadSources().Call(w.t.Context(), w.Admin(w.t, demodata.Minzheng), admin.None{}))
 }
 
 // offerMatch gives civil affairs a register to match against, and lets housing's rolls out.
 func (w workbench) offerMatch() {
 	ctx := w.t.Context()
-	cfg := w.Config(w.t, demo.Minzheng)
-	item := demo.Catalogue(demo.Minzheng)[0]
+	cfg := w.Config(w.t, demodata.Minzheng)
+	item := demodata.Catalogue(demodata.Minzheng)[0]
 	item.Item = matchItem
 	item.Title = "在婚人员比对"
 	item.TitleEN = "Married people"
@@ -82,27 +83,27 @@ func (w workbench) offerMatch() {
 	w.writeRegister(registered())
 	sources := "sources:\n"
 	if len(cfg.Sources) == 0 {
-		w.editFile(w.Site(demo.Minzheng).Config, "", sources)
+		w.editFile(w.Site(demodata.Minzheng).Config, "", sources)
 	}
-	w.editFile(w.Site(demo.Minzheng).Config, sources, sources+"  married: {tables: {dir: ., items: {"+matchItem+
+	w.editFile(w.Site(demodata.Minzheng).Config, sources, sources+"  married: {tables: {dir: ., items: {"+matchItem+
 		": {file: married.csv, about: roll, subject: id, fields: {name: name}}}}}\n")
-	must(admin.PublishCatalogue().Call(ctx, w.Admin(w.t, demo.Minzheng), admin.None{}))
+	must(admin.PublishCatalogue().Call(ctx, w.Admin(w.t, demodata.Minzheng), admin.None{}))
 	w.Sync(w.t, w.Running()...)
 
 	must(0, os.WriteFile(filepath.Join(cfg.Rules, "married-match.yaml"), []byte(matchRule), 0o600))
-	w.editFile(filepath.Join(w.Config(w.t, demo.Zhujian).Rules, "restrictions.yaml"), "\nlimit:",
+	w.editFile(filepath.Join(w.Config(w.t, demodata.Zhujian).Rules, "restrictions.yaml"), "\nlimit:",
 		"\nrolls: ["+matchItem+"]\nlimit:")
-	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
+	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
 		standing := must(admin.Standing().Call(ctx, w.Admin(w.t, dept), admin.StandingQuery{Rules: true}))
 		must(0, w.Site(dept).SignRules(standing, w.Now()))
 		must(admin.PublishRules().Call(ctx, w.Admin(w.t, dept), admin.None{}))
 	}
 
-	w.as(demo.Zhujian, exchange.OwnerAdmin)
+	w.as(demodata.Zhujian, exchange.OwnerAdmin)
 	w.b.open("/console/catalogue/minzheng/" + matchItem + "/apply")
 	eval[bool](w.b, `[...document.querySelectorAll("[name=view], #purpose input")].every(e => e.checked = true)`)
 	request := w.submitApplication()
-	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	w.as(demodata.Minzheng, exchange.OwnerAdmin)
 	w.b.open(request)
 	w.b.fill("#document", "民函〔2026〕9号")
 	w.b.click("#approve")
@@ -134,7 +135,7 @@ func matchRoll(w workbench) {
 	b.require("[data-state=prepared]")
 	b.lacks(`id="sign"`)
 
-	w.asClerk(demo.Zhujian, townWitness) // at the same counter
+	w.asClerk(demodata.Zhujian, townWitness) // at the same counter
 	w.counterStatus("GET", address, http.StatusNotFound)
 	w.counterStatus("GET", address+"/not-sent", http.StatusNotFound)
 	w.counterStatus("GET", address+"/not-sent?page=1", http.StatusNotFound)
@@ -164,7 +165,8 @@ func matchRoll(w workbench) {
 	w.exceedRule(w.workbook(append(rows, []string{strangers(w.t, 1)[0].ID, "测二"}), "名册"))
 
 	w.wantsSheet(address+"/hits", demo.Wife().ID)
-	must(w.Nodes[demo.Zhujian].Suspend(w.t.Context(), admin.Suspension{Operators: []exchange.Operator{matchClerk}}))
+	must(w.Nodes[demodata.Zhujian].Publisher().Suspend(w.t.Context(),
+		admin.Suspension{Operators: []exchange.Operator{matchClerk}}))
 	b.open(address + "/hits")
 	b.require("#enter")
 }
@@ -180,7 +182,7 @@ func (w workbench) fillMatch(number, file string) {
 // uploadRoll gets past a clerk's slips, and returns the address of the match.
 func (w workbench) uploadRoll(rows [][]string) string {
 	b := w.b
-	w.asClerk(demo.Zhujian, matchClerk)
+	w.asClerk(demodata.Zhujian, matchClerk)
 	b.click(`.menu a[href="/console/matches"]`)
 	b.click(`a[href="` + matchForm + `"]`)
 	b.wants("将得知名单上全部的号码和姓名")
@@ -213,7 +215,7 @@ func (w workbench) uploadRoll(rows [][]string) string {
 
 // superviseMatch has the supervisor find a match on their first page, and sign it.
 func (w workbench) superviseMatch(address string) {
-	w.asClerk(demo.Zhujian, chiefClerk)
+	w.asClerk(demodata.Zhujian, chiefClerk)
 	w.b.click(`main a[href="` + address + `"]`)
 	w.b.click("#sign")
 	w.s.sign(w.b, "用名单进行数据比对")
@@ -255,7 +257,7 @@ func (w workbench) wantsSheet(address string, texts ...string) {
 func (w workbench) confirmHits(address string) {
 	const button, fields = "[value=minzheng-marriage-01]", "#minzheng-marriage-01-fields"
 	b := w.b
-	w.asClerk(demo.Zhujian, matchClerk)
+	w.asClerk(demodata.Zhujian, matchClerk)
 	b.open(address)
 	b.lacks("spouse_id_no", "photo")
 	b.inspectBoth("match-done")
@@ -264,7 +266,7 @@ func (w workbench) confirmHits(address string) {
 	b.fill(fields+` [value="spouse_name value"]`, "")
 	b.click(button)
 	b.wants("等待" + chiefClerk)
-	w.s.unlock(w.clerkKey(demo.Zhujian, chiefClerk), passphraseOf(chiefClerk), b.base)
+	w.s.unlock(w.clerkKey(demodata.Zhujian, chiefClerk), passphraseOf(chiefClerk), b.base)
 	w.s.sign(b, "逐人查询", "配偶姓名")
 	b.await(address, "已答复 2 人")
 	b.inspectBoth("match-confirmed")
@@ -277,8 +279,8 @@ func (w workbench) confirmHits(address string) {
 	b.click(button)
 	w.s.sign(b, "逐人查询", "婚姻状况")
 	b.await(address, "已答复 2 人")
-	w.Sync(w.t, demo.Zhujian)
-	rows, _, err := w.Clients[demo.Zhujian].Search(w.t.Context(),
+	w.Sync(w.t, demodata.Zhujian)
+	rows, _, err := w.Clients[demodata.Zhujian].Search(w.t.Context(),
 		exchange.LedgerQuery{Case: "ZJ-MATCH", Kind: "access", Subject: demo.Wife().ID})
 	var named []exchange.Operator
 	for _, row := range rows {
@@ -294,7 +296,7 @@ func (w workbench) confirmHits(address string) {
 func (w workbench) auditMatch(address string) {
 	b := w.b
 	w.Sync(w.t, w.Running()...)
-	w.login(b, demo.Zhujian, exchange.AuditAdmin).open("/console/adminlog")
+	w.login(b, demodata.Zhujian, exchange.AuditAdmin).open("/console/adminlog")
 	b.wants("上传比对名单", "用名单进行数据比对", "查看或下载比对报表", path.Base(address)+" 未送出的行")
 	b.wantsChinese()
 	if n := strings.Count(b.text(), path.Base(address)+" 命中名单"); n != 3 {
@@ -308,7 +310,7 @@ func (w workbench) auditMatch(address string) {
 	b.wants("沿用准入时的签名")
 	b.lacks(`id="reveal"`)
 	b.inspectBoth("match-entry")
-	w.login(b, demo.Minzheng, exchange.AuditAdmin).open("/console/ledger")
+	w.login(b, demodata.Minzheng, exchange.AuditAdmin).open("/console/ledger")
 	b.fill("#q", demo.Husband().ID)
 	b.click("#search")
 	b.wants("名单已获准比对", "该当事人在册或无法排除")
@@ -331,13 +333,13 @@ func (w workbench) auditMatch(address string) {
 		w.t.Errorf("an absent person's latest access is %+v, want the admission", access)
 	}
 	filed := data[citizen.Complaint](c, person, "/accesses/"+access.ID+"/complaint", fields{"text": "我不是租户"})
-	w.login(b, demo.Renshe, exchange.SecurityAdmin).open("/console/complaints/" + filed.ID)
+	w.login(b, demodata.Renshe, exchange.SecurityAdmin).open("/console/complaints/" + filed.ID)
 	b.wants("我不是租户")
 }
 
 // startMatch has both officers sign a roll. The supervisor stays logged in.
 func (w workbench) startMatch(number, file string, shown ...string) (address string) {
-	w.asClerk(demo.Zhujian, matchClerk)
+	w.asClerk(demodata.Zhujian, matchClerk)
 	w.fillMatch(number, file)
 	w.b.click("#upload")
 	w.b.wants(shown...)
@@ -364,7 +366,7 @@ func (w workbench) exceedRule(file string) {
 	b := w.b
 	b.await(w.startMatch("ZJ-DENIED", file, "本次比对将被拒绝"), "名单人数超过规则允许的上限")
 	b.inspectBoth("match-denied")
-	w.asClerk(demo.Zhujian, matchClerk)
+	w.asClerk(demodata.Zhujian, matchClerk)
 	b.open("/console/matches")
 	b.inspectBoth("matches")
 	if n := strings.Count(b.text(), "ZJ-MATCH"); n != 1 {

@@ -10,6 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 const (
@@ -20,8 +21,9 @@ const (
 // editMatters edits a matter that was written by hand.
 func editMatters(w workbench) {
 	b := w.b
-	w.PublishMatters(w.t, demo.Zhujian)
-	for _, dept := range []exchange.Dept{demo.Renshe, demo.Zhujian} { // the form can say all that their files do
+	w.PublishMatters(w.t, demodata.Zhujian)
+	for _, dept := range []exchange.Dept{demodata.Renshe,
+		demodata.Zhujian} { // the form can say all that their files do
 		w.as(dept, exchange.OwnerAdmin)
 		b.open("/console/matters")
 		for _, form := range eval[[]string](b, `[...document.querySelectorAll("section a")].map(a => a.href)`) {
@@ -65,8 +67,9 @@ func editMatters(w workbench) {
 	b.navigate(func() { eval[bool](b, "history.forward(), true") })
 	b.require("#sign")
 	// An edit that leaves this definition alone keeps the input, and asks for another look.
-	other := strings.Replace(w.nodeFile(demo.Zhujian, "rules/matters/public-rental-housing.yaml"), "\n", "\n# x\n", 1)
-	w.WriteMatter(w.t, demo.Zhujian, "public-rental-housing.yaml", other)
+	other := strings.Replace(w.nodeFile(demodata.Zhujian, "rules/matters/public-rental-housing.yaml"), "\n", "\n# x\n",
+		1)
+	w.WriteMatter(w.t, demodata.Zhujian, "public-rental-housing.yaml", other)
 	b.click("#sign")
 	b.wantsChinese()
 	if strings.Contains(b.text(), "户籍信息") {
@@ -81,20 +84,20 @@ func editMatters(w workbench) {
 	w.s.require(".counts + .sentences > h3 + .diff > ins")
 	w.s.unfold(".rest")
 	w.s.sign(b, "早年的登记尚未补录", "户籍信息")
-	w.countersign(demo.Zhujian, exchange.SecurityAdmin, mattersPage, `结婚证: "原件" #1`)
+	w.countersign(demodata.Zhujian, exchange.SecurityAdmin, mattersPage, `结婚证: "原件" #1`)
 }
 
 // returnChanges has the second signer return each kind of change, and its author discard it.
 func returnChanges(w workbench) {
 	b := w.b
-	w.PublishMatters(w.t, demo.Zhujian)
+	w.PublishMatters(w.t, demodata.Zhujian)
 	for _, c := range []struct {
 		dept       exchange.Dept
 		form, page string
 	}{
-		{demo.Zhujian, matterForm, mattersPage},
-		{demo.Zhujian, "/console/roster/edit?id=" + firstClerk, rosterPage},
-		{demo.Minzheng, "/console/rules/edit/minzheng-marriage-01", rulesPage},
+		{demodata.Zhujian, matterForm, mattersPage},
+		{demodata.Zhujian, "/console/roster/edit?id=" + firstClerk, rosterPage},
+		{demodata.Minzheng, "/console/rules/edit/minzheng-marriage-01", rulesPage},
 	} {
 		before := w.definitions(c.dept)
 		w.as(c.dept, exchange.OwnerAdmin)
@@ -129,7 +132,7 @@ func returnChanges(w workbench) {
 			w.t.Errorf("%s: the files are not as before", c.page)
 		}
 	}
-	w.asClerk(demo.Zhujian, firstClerk)
+	w.asClerk(demodata.Zhujian, firstClerk)
 	b.wants("王敏")
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // correctRows has the husband dispute two rows of a list, and their holder answer both in its console.
@@ -17,10 +18,10 @@ func (c *city) correctRows(b *tab) {
 	b.open("/login")
 	b.fill("#subject", demo.Husband().ID)
 	b.click("#demo")
-	b.inspectResult("record-rows", func() { b.askFor(demo.Contributions) })
+	b.inspectResult("record-rows", func() { b.askFor(demodata.Contributions) })
 	var months []string
 	for row := range 2 {
-		b.askFor(demo.Contributions)
+		b.askFor(demodata.Contributions)
 		months = append(months, eval[string](b, fmt.Sprintf(`document.querySelector("#row-%d + dl b").innerText`, row)))
 		eval[string](b, fmt.Sprintf(`document.querySelector("#row-%d").target = ""`, row))
 		b.click(fmt.Sprintf("#row-%d + dl dd:last-child button", row))
@@ -35,13 +36,13 @@ func (c *city) correctRows(b *tab) {
 
 	desk := b.newTab()
 	const task = `#tasks a[href^="/console/corrections/"]`
-	c.login(desk, demo.Renshe, exchange.SecurityAdmin).click(task)
+	c.login(desk, demodata.Renshe, exchange.SecurityAdmin).click(task)
 	desk.wants("业务负责人答复")
 	address := eval[string](desk, "location.pathname")
 	if status, _ := c.fetch(desk, "POST", address, url.Values{"state": {"corrected"}}); status != http.StatusForbidden {
 		c.t.Errorf("the security administrator's answer has status %d", status)
 	}
-	c.login(desk, demo.Renshe, exchange.OwnerAdmin).wants("当事人申请更正“社会保险逐月缴费记录”的“个人缴费额”")
+	c.login(desk, demodata.Renshe, exchange.OwnerAdmin).wants("当事人申请更正“社会保险逐月缴费记录”的“个人缴费额”")
 	desk.lacks(demo.Husband().ID)
 	desk.inspectBoth("corrections-today")
 	desk.click(`nav a[href="/console/corrections"]`)
@@ -69,7 +70,7 @@ func (c *city) correctRows(b *tab) {
 		c.t.Error("an answered request is still a task")
 	}
 	c.Sync(c.t, c.All()...)
-	c.login(desk, demo.Renshe, exchange.AuditAdmin).open("/console/ledger?kind=view")
+	c.login(desk, demodata.Renshe, exchange.AuditAdmin).open("/console/ledger?kind=view")
 	if text := desk.text(); !strings.Contains(text, address[len("/console/corrections/"):]) {
 		c.t.Errorf("the ledger lacks the reads of the request:\n%s", text)
 	}

@@ -29,8 +29,8 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -65,7 +65,7 @@ func (c *city) check(err error) {
 func newCity(t *testing.T) *city {
 	c := &city{world: world{nodetest.NewTLS13(t), t}, secret: rand.Text()}
 	c.startProvider()
-	dir, centre := c.NodeDir(demo.Renshe), c.Site(demo.Renshe)
+	dir, centre := c.NodeDir(demodata.Renshe), c.Site(demodata.Renshe)
 	c.check(os.WriteFile(filepath.Join(dir, "client-secret"), []byte(c.secret+"\n"), 0o600))
 	config := string(must(os.ReadFile(centre.Config))) +
 		"portal: {clients: [{issuer: city, secret_file: client-secret}]}\n"
@@ -77,7 +77,8 @@ func newCity(t *testing.T) *city {
 			fmt.Sprintf("\noperators:\n- {id: %s, role: case_handler, key: %[1]s}\n", name), 1)
 	}
 	c.check(os.WriteFile(centre.Config, []byte(config), 0o600))
-	c.check(centre.SignRoster(nil, node.Standing{Origin: c.Origin, Rules: &node.RuleStanding{}}, time.Now()))
+	c.check(centre.SignRoster(nil, governance.Standing{Origin: c.Origin, Rules: &governance.RuleStanding{}},
+		time.Now()))
 	c.Start(t, c.All()...)
 	c.Ready(t)
 	c.trustProvider()
@@ -95,7 +96,7 @@ func (c *city) startProvider() {
 		c.check(os.WriteFile(filepath.Join(filepath.Dir(file), "oidc-ca.pem"), c.WebCA, 0o600))
 		c.check(os.WriteFile(file, append(must(os.ReadFile(file)), "oidc_ca: oidc-ca.pem\n"...), 0o600))
 	}
-	web := c.Config(c.t, demo.Renshe).Web
+	web := c.Config(c.t, demodata.Renshe).Web
 	cmd := exec.Command("node", dir+"/oidc-provider.mjs", c.callback(), c.secret, web.Cert, web.Key)
 	var log bytes.Buffer
 	cmd.Stderr = &log
@@ -118,7 +119,7 @@ func (c *city) startProvider() {
 
 // checkKeyExchanges checks what the manual's limits page says about quantum computers, for both HTTPS listeners.
 func (c *city) checkKeyExchanges() {
-	listen := c.Config(c.t, demo.Renshe).Listen
+	listen := c.Config(c.t, demodata.Renshe).Listen
 	negotiated := func(address string, version uint16, offered ...tls.CurveID) tls.CurveID {
 		config := c.HTTP.Transport.(*http.Transport).TLSClientConfig.Clone()
 		config.MinVersion = version
@@ -144,7 +145,7 @@ func (c *city) callback() string { return c.Portal + "/login/oidc/city/callback"
 
 // trustProvider has the sharing authority add the provider to the baseline.
 func (c *city) trustProvider() {
-	ctx, centre, engine := c.t.Context(), c.Admin(c.t, demo.Renshe), gm.Emmansun()
+	ctx, centre, engine := c.t.Context(), c.Admin(c.t, demodata.Renshe), gm.Emmansun()
 	text := strings.Replace(string(must(os.ReadFile("../../demo/rules/baseline.yaml"))), "demo_login: true",
 		fmt.Sprintf("demo_login: true, issuers: [{code: city, zh: 市民通, en: City ID, issuer: %q, "+
 			"client_id: portal, claim: citizen_no}]", c.issuer), 1)

@@ -13,6 +13,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/rejudge"
 )
 
@@ -28,9 +29,9 @@ func (b *tab) unfold(selector string) {
 func (c *city) readLongList(b *tab) {
 	c.lookUp(clerk, demo.Wife(), "ZJ-2026-0420")
 	c.ask(clerk, demo.Wife(), "ZJ-2026-0420", "")
-	for dept, n := range map[exchange.Dept]int{demo.Minzheng: 2, demo.Renshe: 10} {
+	for dept, n := range map[exchange.Dept]int{demodata.Minzheng: 2, demodata.Renshe: 10} {
 		for range n {
-			must(c.Clients[dept].Ask(c.t.Context(), rand.Text(), exchange.Question{Holder: demo.Shuiwu,
+			must(c.Clients[dept].Ask(c.t.Context(), rand.Text(), exchange.Question{Holder: demodata.Shuiwu,
 				Item: "tax/income-certificate", Subject: demo.Wife(), Purpose: "social-subsidy", Matter: "000714003000",
 				Case: "2026-0001", Operator: clerk,
 				Views: []exchange.View{{Field: "taxable_income", Mode: exchange.Value}}}))

@@ -8,12 +8,13 @@ import (
 
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // wrongName has the widow find a case in which her number was entered for somebody else's spouse.
 func (c *city) wrongName(b *tab) {
 	const typed = "张三"
-	housing := c.Clients[demo.Zhujian]
+	housing := c.Clients[demodata.Zhujian]
 	plan := demo.HousingPlan("ZJ-2026-0418")
 	plan.Parties = []cases.Person{{Role: "applicant", Name: demo.HusbandName, Subject: demo.Husband()},
 		{Role: "spouse", Name: typed, Subject: demo.Widow()}}

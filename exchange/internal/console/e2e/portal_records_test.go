@@ -23,6 +23,7 @@ import (
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/material"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/oversight/offline"
 	"xinqiao/exchange/internal/supply/source/vault"
 	"xinqiao/exchange/testkit/wait"
@@ -77,28 +78,28 @@ func (b *tab) followHere(link string) {
 
 // setMaritalStatus changes the wife's record in the vault of civil affairs.
 func (c *city) setMaritalStatus(status string) {
-	in := func(name string) string { return filepath.Join(c.NodeDir(demo.Minzheng), name) }
+	in := func(name string) string { return filepath.Join(c.NodeDir(demodata.Minzheng), name) }
 	engine := gm.Emmansun()
 	keys := must(keyring.Open(in("keys.xq"), must(os.ReadFile(in("passphrase"))), engine))
 	defer keys.Close()
 	wife := must(demo.People()).Only(demo.Wife())
-	record := &wife.Records(demo.Minzheng)[0]
+	record := &wife.Records(demodata.Minzheng)[0]
 	record.Fields = slices.Clone(record.Fields)
 	i := slices.IndexFunc(record.Fields, func(f material.FieldValue) bool { return f.Field == "marital_status" })
 	record.Fields[i].Value = status
 	signer := engine.Sum(must(cert.DecodePEM(must(os.ReadFile(in("sign.pem"))))))
 	vault := must(vault.Open(in("vault"), keys, engine))
-	must(demo.Issue(engine, keys, signer, vault, demo.Minzheng, wife, c.Now()))
+	must(demo.Issue(engine, keys, signer, vault, demodata.Minzheng, wife, c.Now()))
 }
 
 func (c *city) correctMaritalStatus(b *tab) {
 	c.setMaritalStatus("离异")
 	b.open("/records")
 	b.inspectPhone("records")
-	b.inspectResult("record-proof", func() { b.askFor(demo.MarriageRecord) })
+	b.inspectResult("record-proof", func() { b.askFor(demodata.MarriageRecord) })
 	b.lacks("离异")
 	fetch := func() {
-		b.askFor(demo.MarriageRecord)
+		b.askFor(demodata.MarriageRecord)
 		b.confirmAs(demo.Wife())
 	}
 	b.inspectResult("record", fetch)
@@ -113,7 +114,7 @@ func (c *city) correctMaritalStatus(b *tab) {
 	b.click("#correct")
 	b.wants("已收到您的更正申请", "婚姻状况", "处理中")
 
-	holder := c.Clients[demo.Minzheng]
+	holder := c.Clients[demodata.Minzheng]
 	var asked []exchange.Correction
 	wait.For(c.t, "the holder has the correction", func() (err error) {
 		asked, _, err = holder.Corrections(c.t.Context(), exchange.Page{})
@@ -207,7 +208,7 @@ func (c *city) proveByKey(b *tab) {
 		b.choose("#certificates", c.citizenFile("wife.pem"))
 		b.click("#enter")
 	}
-	b.askFor(demo.HouseholdRecord)
+	b.askFor(demodata.HouseholdRecord)
 	b.lacks("/login/oidc/") // the address is sensitive
 	signature := c.signStatement(b, c.wifesKey())[0]
 	upload(c.citizenFile("wife.pem"))
@@ -215,14 +216,14 @@ func (c *city) proveByKey(b *tab) {
 	upload(signature)
 	b.wants("数据时间", "住址")
 
-	b.askFor(demo.HouseholdRecord)
+	b.askFor(demodata.HouseholdRecord)
 	upload(signature)
 	b.wants("身份确认没有通过", demo.Wife().ID[14:])
 
 	contributions := func(months exchange.Month) {
 		b.open("/records")
 		b.fill(`[name="from.months"]`, (exchange.MonthOf(c.Now()) - months).String())
-		b.click(recordForm(demo.Contributions) + " button")
+		b.click(recordForm(demodata.Contributions) + " button")
 		upload(c.signStatement(b, c.wifesKey())[0])
 	}
 	contributions(25)
@@ -231,7 +232,7 @@ func (c *city) proveByKey(b *tab) {
 	b.wants("个人缴费额", "少了一条记录")
 
 	b.inspectResult("record-absent", func() {
-		b.askFor(demo.Properties)
+		b.askFor(demodata.Properties)
 		upload(c.signStatement(b, c.wifesKey())[0])
 	})
 	b.wants("没有您的这类记录")
@@ -254,7 +255,7 @@ func (c *city) actForChild(b *tab) {
 	b.wants("尾号 "+child[14:], demo.Wife().ID[14:])
 	b.lacks(child, `href="/cases"`)
 
-	b.askFor(demo.HouseholdRecord)
+	b.askFor(demodata.HouseholdRecord)
 	b.confirmAs(demo.Wife())
 	b.wants("数据时间", "出生日期", "回到本人")
 	b.lacks("住址")
@@ -281,7 +282,7 @@ func (c *city) actForChild(b *tab) {
 // proveTwoRecords does what a city's app does.
 func (c *city) proveTwoRecords() {
 	token := c.session(fields{"method": "demo", "subject": demo.Wife().ID})
-	marriage := fields{"holder": demo.Minzheng, "item": demo.MarriageRecord}
+	marriage := fields{"holder": demodata.Minzheng, "item": demodata.MarriageRecord}
 	if r := data[citizen.OwnRecord](c, token, "/records", marriage); !r.Found || time.Since(r.AsOf) > time.Hour {
 		c.t.Errorf("under the demo login: %+v", r)
 	}
@@ -289,7 +290,8 @@ func (c *city) proveTwoRecords() {
 		c.t.Errorf("the corrections lack their names: %s", body)
 	}
 	month := exchange.MonthOf(c.Now()) - 1
-	records := []fields{marriage, {"holder": demo.Renshe, "item": demo.Contributions, "fields": []string{"month"},
+	records := []fields{marriage, {"holder": demodata.Renshe, "item": demodata.Contributions,
+		"fields": []string{"month"},
 		"params": fields{"months": exchange.Period{First: month, Last: month}.String()}}}
 	challenge := data[struct{ Challenge string }](c, token, "/records/challenge", fields{"records": records}).Challenge
 	_, statement := c.call(token, "/records/statement", fields{"challenge": challenge})

@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // markup must come back as text wherever a person has typed it.
@@ -33,8 +34,8 @@ func TestCitizenPortal(t *testing.T) {
 	c.checkKeyExchanges()
 	b.base = c.Portal
 	b.do(chromedp.EmulateViewport(375, 800))
-	c.PublishMatters(t, demo.Zhujian)
-	housing := c.Clients[demo.Zhujian]
+	c.PublishMatters(t, demodata.Zhujian)
+	housing := c.Clients[demodata.Zhujian]
 	filed := must(housing.SubmitCase(t.Context(),
 		demo.SignOnPaper(must(housing.PlanCase(t.Context(), demo.HousingPlan("ZJ-2026-0416"))))))
 
@@ -53,8 +54,8 @@ func TestCitizenPortal(t *testing.T) {
 	b.click(`a[href="/accesses"]`)
 	b.inspectPrint()
 	b.unfold("details")
-	for _, d := range demo.Departments() {
-		if d.Dept != demo.Weijian {
+	for _, d := range demodata.Departments() {
+		if d.Dept != demodata.Weijian {
 			b.wants(d.Name)
 		}
 	}
@@ -109,12 +110,13 @@ func counterConsent() (channel string, officers []exchange.Operator, evidence []
 
 func (c *city) withdrawConsent(b *tab) {
 	const number = "ZJ-2026-0417"
-	form := exchange.ConsentForm{Notice: demo.Told(), Covered: exchange.Covered{Provider: demo.Minzheng,
-		Subject: demo.Wife(), Matter: demo.StoryMatter, Case: number, Purposes: []exchange.Purpose{demo.StoryPurpose},
+	form := exchange.ConsentForm{Notice: demo.Told(), Covered: exchange.Covered{Provider: demodata.Minzheng,
+		Subject: demo.Wife(), Matter: demo.StoryMatter, Case: number,
+		Purposes: []exchange.Purpose{demodata.StoryPurpose},
 		NotAfter: time.Now().Add(72 * time.Hour), MaxReads: 5, Views: []exchange.ItemView{
-			{Item: demo.MarriageRecord, View: exchange.View{Field: "marital_status", Mode: exchange.Value}}}}}
+			{Item: demodata.MarriageRecord, View: exchange.View{Field: "marital_status", Mode: exchange.Value}}}}}
 	form.Channel, form.Officers, form.Evidence = counterConsent()
-	consent := must(c.Clients[demo.Zhujian].Register(c.t.Context(), rand.Text(), form))
+	consent := must(c.Clients[demodata.Zhujian].Register(c.t.Context(), rand.Text(), form))
 	if a := c.ask(clerk, demo.Wife(), number, consent.ID); a.Outcome != exchange.Allowed {
 		c.t.Fatalf("before the withdrawal: %s %v", a.Outcome, a.Reasons)
 	}
@@ -157,7 +159,7 @@ func (c *city) complain(b *tab) {
 	b.wants("已收到您的投诉", "正在处理", markup)
 
 	const answer = "经核查，这次查询已被拒绝，没有提供任何信息。"
-	desk := c.login(b.newTab(), demo.Renshe, exchange.AuditAdmin)
+	desk := c.login(b.newTab(), demodata.Renshe, exchange.AuditAdmin)
 	desk.open("/console/complaints")
 	desk.click("tbody a")
 	b.wants("投诉编号\n" + path.Base(eval[string](desk, "location.pathname")))
@@ -175,7 +177,7 @@ func (c *city) rateCase(b *tab, id string) {
 	b.open("/cases")
 	b.wants("申请公共租赁住房", "办理中", "不需要交材料")
 	b.inspectPhone("cases")
-	must(c.Clients[demo.Zhujian].CloseCase(c.t.Context(), id, clerk))
+	must(c.Clients[demodata.Zhujian].CloseCase(c.t.Context(), id, clerk))
 	b.click("article a")
 	b.inspectPhone("case")
 	b.fill(`[name=level][value="2"]`, "")
@@ -188,11 +190,11 @@ func (c *city) rateCase(b *tab, id string) {
 
 func (c *city) showDeposit(b *tab) {
 	const scan = "%PDF-1.7 a scanned lease"
-	keeper := c.Clients[demo.Minzheng]
-	file := must(keeper.SendFile(c.t.Context(), demo.Wife(), demo.Lease, strings.NewReader(scan), int64(len(scan))))
+	keeper := c.Clients[demodata.Minzheng]
+	file := must(keeper.SendFile(c.t.Context(), demo.Wife(), demodata.Lease, strings.NewReader(scan), int64(len(scan))))
 	year := c.Now().Year() + 1
 	newYear := time.Date(year+1, time.January, 1, 0, 0, 0, 0, exchange.Zone())
-	form := exchange.DepositForm{Item: demo.Lease, Subject: demo.Wife(), Provenance: exchange.OriginalSeen,
+	form := exchange.DepositForm{Item: demodata.Lease, Subject: demo.Wife(), Provenance: exchange.OriginalSeen,
 		KeepUntil: newYear, Fields: []exchange.LicenceField{{Field: "address", Value: "示例路 1 号"},
 			{Field: "ends_on", Value: "2031-05-31"}, {Field: "scan", Value: file}}}
 	form.Consent.Channel, form.Consent.Officers, form.Consent.Evidence = counterConsent()
@@ -215,7 +217,7 @@ func (c *city) proposeTopic(b *tab) {
 	b.click("#propose")
 	b.wants("已收到您的点题", "等待处理", markup)
 
-	desk := c.login(b.newTab(), demo.Renshe, exchange.OwnerAdmin)
+	desk := c.login(b.newTab(), demodata.Renshe, exchange.OwnerAdmin)
 	desk.open("/console/disclosures/new")
 	for field, value := range map[string]string{"#title": "公租房轮候规则", "#audience": "全体居民", "#form": "门户网站",
 		"#content": "轮候名单每月更新一次。\n可在服务中心查阅。", "#feedback": "群众门户",
@@ -224,7 +226,7 @@ func (c *city) proposeTopic(b *tab) {
 	}
 	desk.click("#save")
 	draft := eval[string](desk, "location.pathname")
-	c.login(desk, demo.Renshe, exchange.SecurityAdmin).open(draft)
+	c.login(desk, demodata.Renshe, exchange.SecurityAdmin).open(draft)
 	desk.fill("#review", "同意公开")
 	desk.confirm("#approve")
 	item := data[struct{ Items []citizen.Disclosure }](c, "", "/disclosures", nil).Items[0]

@@ -30,6 +30,7 @@ import (
 	"xinqiao/exchange/internal/citizen/public"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -52,7 +53,7 @@ func TestDisclosureAndPublicSite(t *testing.T) {
 	t.Parallel()
 	p := publisher{b: newBrowser(t), city: &city{world: newWorld(t)}}
 	p.AvoidMidnight()
-	p.PublishMatters(t, demo.Zhujian)
+	p.PublishMatters(t, demodata.Zhujian)
 	p.person = p.session(fields{"method": "demo", "subject": demo.Wife().ID})
 	item := p.publishWithReview()
 	p.answerTopics(item)
@@ -89,7 +90,7 @@ func (p publisher) draft(title, content string) {
 
 // approve publishes a draft as the housing department's security administrator.
 func (p publisher) approve(id string) {
-	p.login(p.b, demo.Zhujian, exchange.SecurityAdmin).click(`#tasks a[href$="` + id + `"]`)
+	p.login(p.b, demodata.Zhujian, exchange.SecurityAdmin).click(`#tasks a[href$="` + id + `"]`)
 	p.b.fill("#review", "已核对，同意公开")
 	p.b.confirm("#approve")
 	p.b.wants("现行", "已核对，同意公开")
@@ -97,9 +98,9 @@ func (p publisher) approve(id string) {
 
 // AT-12: personal data is blocked, and a second administrator approves exactly what they have read.
 func (p publisher) publishWithReview() (id string) {
-	b := p.login(p.b, demo.Zhujian, exchange.AuditAdmin)
+	b := p.login(p.b, demodata.Zhujian, exchange.AuditAdmin)
 	p.post(registerPage+"/new", http.StatusForbidden, nil)
-	p.login(b, demo.Zhujian, exchange.OwnerAdmin)
+	p.login(b, demodata.Zhujian, exchange.OwnerAdmin)
 	p.draft("公租房房源", "申请人 "+demo.Wife().ID[:6]+" "+demo.Wife().ID[6:])
 	b.wants("公开内容：含有身份证号码")
 	b.inspect("disclosure-edit")
@@ -111,24 +112,24 @@ func (p publisher) publishWithReview() (id string) {
 		"revision": {eval[string](b, `document.querySelector("[name=revision]").value`)}}
 	p.post(draft, http.StatusConflict, approval) // by its author
 
-	p.login(b, demo.Zhujian, exchange.SecurityAdmin).open(draft)
+	p.login(b, demodata.Zhujian, exchange.SecurityAdmin).open(draft)
 	b.inspectBoth("disclosure-draft")
 	b.fill("#review", "请核对套数")
 	b.click("#return")
 	p.post(draft, http.StatusConflict, approval) // of an earlier revision
-	p.login(b, demo.Zhujian, exchange.OwnerAdmin).click(`#tasks a[href$="` + id + `"]`)
+	p.login(b, demodata.Zhujian, exchange.OwnerAdmin).click(`#tasks a[href$="` + id + `"]`)
 	b.wants("退回理由：请核对套数")
 	b.click("#edit")
 	b.click("#save")
 	p.approve(id)
 
-	p.login(b, demo.Zhujian, exchange.OwnerAdmin).open(registerPage + "/edit/" + id)
+	p.login(b, demodata.Zhujian, exchange.OwnerAdmin).open(registerPage + "/edit/" + id)
 	b.fill("#content", secondText)
 	b.click("#save")
 	p.approve(id)
 	b.wants(secondText, "第 2 版")
 	p.Sync(p.t)
-	p.login(b, demo.Renshe, exchange.OwnerAdmin).await(registerPage+"/items/"+id+"?version=1", firstText)
+	p.login(b, demodata.Renshe, exchange.OwnerAdmin).await(registerPage+"/items/"+id+"?version=1", firstText)
 	p.post(registerPage+"/items/"+id, http.StatusNotFound, url.Values{"confirm": {"on"}}) // another department's
 	return id
 }
@@ -217,19 +218,19 @@ func filesWith(files map[string]string, text string) (names []string) {
 
 // A text that was taken down is gone at every node, also from the site for an earlier checkpoint.
 func (p publisher) takeDown() {
-	p.login(p.b, demo.Zhujian, exchange.OwnerAdmin)
+	p.login(p.b, demodata.Zhujian, exchange.OwnerAdmin)
 	p.draft("配租结果", leakedText)
 	id := p.pageID()
 	p.approve(id)
 	p.Sync(p.t)
-	before, checkpoint := p.site(demo.Gongan, 0)
+	before, checkpoint := p.site(demodata.Gongan, 0)
 	p.b.fill("#confirm", "")
 	p.b.click("#takedown")
 	p.b.wants("已撤下")
 	p.b.lacks(leakedText)
 	p.Sync(p.t)
 	wait.For(p.t, "the takedown at another node", func() error {
-		if after, _ := p.site(demo.Gongan, checkpoint); len(filesWith(after, leakedText)) > 0 {
+		if after, _ := p.site(demodata.Gongan, checkpoint); len(filesWith(after, leakedText)) > 0 {
 			return errors.New("the site still has the text")
 		}
 		return nil
@@ -242,7 +243,7 @@ func (p publisher) takeDown() {
 
 // serveAndRefuse gives the indicators something to count: ten cases, each with one of six materials spared.
 func (p publisher) serveAndRefuse() {
-	housing := p.Clients[demo.Zhujian]
+	housing := p.Clients[demodata.Zhujian]
 	for i := range 10 {
 		plan := demo.HousingPlan(exchange.Case(fmt.Sprint("ZJ-PUBLIC-", i)))
 		plan.Parties, plan.Materials = plan.Parties[:1], plan.Materials[:1]
@@ -253,9 +254,9 @@ func (p publisher) serveAndRefuse() {
 		filed := must(housing.SubmitCase(p.t.Context(), demo.SignOnPaper(must(housing.PlanCase(p.t.Context(), plan)))))
 		must(housing.CloseCase(p.t.Context(), filed.ID, clerk))
 	}
-	must(p.Nodes[demo.Minzheng].Share(p.t.Context(), governance.ShareAct{Kind: "refuse", Text: "超出履职所需",
-		Request: path.Base(p.requestShare(demo.Gongan)), Article: "政务数据共享条例 第二十一条"}))
-	p.requestShare(demo.Renshe)
+	must(p.Nodes[demodata.Minzheng].Publisher().Share(p.t.Context(), governance.ShareAct{Kind: "refuse", Text: "超出履职所需",
+		Request: path.Base(p.requestShare(demodata.Gongan)), Article: "政务数据共享条例 第二十一条"}))
+	p.requestShare(demodata.Renshe)
 	for _, s := range strangers(p.t, 13) {
 		p.lookUp(clerk, s, "ZJ-VOLUME")
 		p.ask(clerk, s, "ZJ-VOLUME", "")
@@ -264,43 +265,43 @@ func (p publisher) serveAndRefuse() {
 
 // AT-12: an item past its period is marked, here at a node that has restarted. The finished month is declared.
 func (p publisher) passMonth(item string) {
-	p.Stop(p.t, demo.Zhujian)
+	p.Stop(p.t, demodata.Zhujian)
 	p.Skew.Store(int64(45 * 24 * time.Hour))
-	p.Start(p.t, demo.Zhujian)
+	p.Start(p.t, demodata.Zhujian)
 	p.Ready(p.t)
 	wait.For(p.t, "the declared totals", func() error {
-		if files, _ := p.site(demo.Zhujian, 0); !strings.Contains(files["index.en.html"], "10 of 60") {
+		if files, _ := p.site(demodata.Zhujian, 0); !strings.Contains(files["index.en.html"], "10 of 60") {
 			return errors.New(files["indicators.json"])
 		}
 		return nil
 	})
-	b := p.login(p.b, demo.Zhujian, exchange.OwnerAdmin)
+	b := p.login(p.b, demodata.Zhujian, exchange.OwnerAdmin)
 	b.click(`#tasks a[href$="` + item + `"]`)
 	b.wants("已过期")
 	b.inspectBoth("disclosure-stale")
 	p.draft("维修安排", "每周三上门维修。")
 	b.open(registerPage)
 	b.inspectBoth("disclosures")
-	p.login(b, demo.Renshe, exchange.SecurityAdmin).open(registerPage + "/topics")
+	p.login(b, demodata.Renshe, exchange.SecurityAdmin).open(registerPage + "/topics")
 	b.wants("已逾期")
 	b.inspectBoth("topics")
 }
 
 // Two nodes build the same site for one checkpoint, and every version can be verified.
 func (p publisher) inspectSite(item string) {
-	files, checkpoint := p.site(demo.Zhujian, 0)
-	p.requestShare(demo.Zhujian) // later entries change nothing
-	if other, _ := p.site(demo.Minzheng, checkpoint); !maps.Equal(files, other) {
+	files, checkpoint := p.site(demodata.Zhujian, 0)
+	p.requestShare(demodata.Zhujian) // later entries change nothing
+	if other, _ := p.site(demodata.Minzheng, checkpoint); !maps.Equal(files, other) {
 		p.t.Error("two nodes built different sites")
 	}
 	var report public.Report
 	p.check(json.Unmarshal([]byte(files["indicators.json"]), &report))
 	if d := report.Departments; !slices.Equal(d[len(d)-1].StaleItems, []string{item}) ||
-		d[1].ID != demo.Minzheng || d[1].Indicators[0].Figure != (public.Figure{Total: 2, Min: 1, Max: 1}) {
+		d[1].ID != demodata.Minzheng || d[1].Indicators[0].Figure != (public.Figure{Total: 2, Min: 1, Max: 1}) {
 		p.t.Errorf("the report: %+v", d)
 	}
 	// 13 answers are rounded down. Neither the denials count, nor the ten reads of the one applicant.
-	if v := report.Volumes; v.Total != 10 || v.Provided[demo.Minzheng] != 10 || v.Received[demo.Zhujian] != 10 {
+	if v := report.Volumes; v.Total != 10 || v.Provided[demodata.Minzheng] != 10 || v.Received[demodata.Zhujian] != 10 {
 		p.t.Errorf("the volumes: %+v", v)
 	}
 	for _, text := range []string{accusation, "停车费", "请写明位置", leakedText, demo.Wife().ID, "<script>",
@@ -343,8 +344,8 @@ func (p publisher) inspectSite(item string) {
 	for search, found := range map[string]bool{"民政\u3000婚姻": true, "ＭＡＲＲＩＡＧＥ": true, "婚姻 (.*": false,
 		"结婚证": true, "民政局结婚登记": true, "户口本": false, "constructor": false} {
 		p.b.fill("#search", search)
-		if text := p.b.text(); strings.Contains(text, string(demo.MarriageRecord)) != found ||
-			strings.Contains(text, string(demo.Lease)) {
+		if text := p.b.text(); strings.Contains(text, string(demodata.MarriageRecord)) != found ||
+			strings.Contains(text, string(demodata.Lease)) {
 			p.t.Errorf("%s finds:\n%s", search, text)
 		}
 	}

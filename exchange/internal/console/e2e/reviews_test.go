@@ -11,6 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -32,17 +33,18 @@ func (w world) awaitFlag(dept exchange.Dept) (id string) {
 // readAt has the housing clerk read a field of the demo's husband under a new statutory duty.
 func (w world) readAt(holder exchange.Dept, item exchange.Item, field exchange.Field) exchange.Answer {
 	w.t.Helper()
-	view, housing := exchange.View{Field: field, Mode: exchange.Value}, w.Clients[demo.Zhujian]
+	view, housing := exchange.View{Field: field, Mode: exchange.Value}, w.Clients[demodata.Zhujian]
 	duty, err := housing.RegisterDuty(w.t.Context(), rand.Text(), exchange.DutyForm{
 		Covered: exchange.Covered{Provider: holder, Subject: demo.Husband(), Matter: demo.StoryMatter, Case: "ZJ-2",
-			Purposes: []exchange.Purpose{demo.StoryPurpose}, NotAfter: time.Now().Add(time.Hour), MaxReads: 1,
+			Purposes: []exchange.Purpose{demodata.StoryPurpose}, NotAfter: time.Now().Add(time.Hour), MaxReads: 1,
 			Views: []exchange.ItemView{{Item: item, View: view}}},
 		Statutes: []exchange.Statute{{Act: "公共租赁住房管理办法", Article: "第七条", Duty: "审核申请人的情况"}}})
 	if err != nil {
 		w.t.Fatal(err)
 	}
 	answer, err := housing.Ask(w.t.Context(), rand.Text(), exchange.Question{Holder: holder, Item: item,
-		Subject: demo.Husband(), Purpose: demo.StoryPurpose, Matter: demo.StoryMatter, Case: "ZJ-2", Operator: clerk,
+		Subject: demo.Husband(), Purpose: demodata.StoryPurpose, Matter: demo.StoryMatter, Case: "ZJ-2",
+		Operator:  clerk,
 		Authority: duty.ID, Views: []exchange.View{view}})
 	if err != nil {
 		w.t.Fatal(err)
@@ -52,8 +54,8 @@ func (w world) readAt(holder exchange.Dept, item exchange.Item, field exchange.F
 
 func (w world) wantAtTwoHolders(want exchange.Outcome) {
 	w.t.Helper()
-	for _, a := range []exchange.Answer{w.readAt(demo.Minzheng, demo.MarriageRecord, "marital_status"),
-		w.readAt(demo.Gongan, demo.HouseholdRecord, "name")} {
+	for _, a := range []exchange.Answer{w.readAt(demodata.Minzheng, demodata.MarriageRecord, "marital_status"),
+		w.readAt(demodata.Gongan, demodata.HouseholdRecord, "name")} {
 		if a.Outcome != want || want == exchange.Refused && a.Reasons[0].Code != exchange.DenyOperator {
 			w.t.Errorf("got %v %v, want %v", a.Outcome, a.Reasons, want)
 		}
@@ -70,9 +72,9 @@ func TestReviewCase(t *testing.T) {
 	for _, s := range people {
 		last = w.lookUp(clerk, s, "ZJ-1")
 	}
-	flag := "/console/flags/" + w.awaitFlag(demo.Zhujian)
+	flag := "/console/flags/" + w.awaitFlag(demodata.Zhujian)
 
-	signer := w.loginWithSigner(b, demo.Zhujian, exchange.SecurityAdmin)
+	signer := w.loginWithSigner(b, demodata.Zhujian, exchange.SecurityAdmin)
 	b.open("/console/reviews")
 	b.wants("没有进行中的核查")
 	b.open(flag)
@@ -131,13 +133,13 @@ func TestReviewCase(t *testing.T) {
 	propose("procedural_lapse", "未登记事由")
 
 	// The owner is about to sign second when the auditor sends the verdict back.
-	w.switchUser(signer, b, demo.Zhujian, exchange.OwnerAdmin)
+	w.switchUser(signer, b, demodata.Zhujian, exchange.OwnerAdmin)
 	b.open(address)
 	b.click("#confirm")
 	b.pause()
 	waiting := eval[string](b, "location.pathname")
 
-	w.login(b, demo.Zhujian, exchange.AuditAdmin)
+	w.login(b, demodata.Zhujian, exchange.AuditAdmin)
 	b.open(fmt.Sprint("/console/entries/", eval[string](overtaken,
 		`document.querySelector(".rows .when small").textContent.match(/\d+/)[0]`)))
 	b.click(openCase)
@@ -147,17 +149,17 @@ func TestReviewCase(t *testing.T) {
 	b.fill("#return-text", "不只是手续问题")
 	b.click("#return")
 
-	w.login(b, demo.Zhujian, exchange.OwnerAdmin).open(waiting)
+	w.login(b, demodata.Zhujian, exchange.OwnerAdmin).open(waiting)
 	signer.sign(b, "程序瑕疵")
 	b.wants("该结论已不再等待第二人签署")
 	b.click("#back")
 	b.wants("可能已由他人签署或退回")
 
-	w.switchUser(signer, b, demo.Zhujian, exchange.AuditAdmin)
+	w.switchUser(signer, b, demodata.Zhujian, exchange.AuditAdmin)
 	b.open(address)
 	propose("misuse", "与任何办件都无关")
 
-	w.switchUser(signer, b, demo.Zhujian, exchange.OwnerAdmin)
+	w.switchUser(signer, b, demodata.Zhujian, exchange.OwnerAdmin)
 	b.open(address)
 	b.lacks(`id="suspend"`, `id="propose"`)
 	b.inspectBoth("review-second")
@@ -171,7 +173,7 @@ func TestReviewCase(t *testing.T) {
 	signer.sign(b, "违规使用", "与任何办件都无关", "〖住建〗 (zhujian) "+string(clerk), "〖民政〗 (minzheng)", "查看序号")
 	b.wants("违规使用", "两人的签名有效，结论与台账一致", "不只是手续问题")
 	b.inspectBoth("review-closed")
-	if f, err := w.Clients[demo.Zhujian].Flag(t.Context(), flag[len("/console/flags/"):]); err != nil ||
+	if f, err := w.Clients[demodata.Zhujian].Flag(t.Context(), flag[len("/console/flags/"):]); err != nil ||
 		f.State != exchange.FlagClosed {
 		t.Errorf("the flag of the closed case is %q: %v", f.State, err)
 	}
@@ -183,7 +185,7 @@ func TestReviewCase(t *testing.T) {
 // reviewAtHolder checks that the holder can review the same access, but cannot suspend.
 func reviewAtHolder(w world, b *tab, entry uint64) {
 	t := w.t
-	w.login(b, demo.Minzheng, exchange.AuditAdmin)
+	w.login(b, demodata.Minzheng, exchange.AuditAdmin)
 	b.open(fmt.Sprint("/console/entries/", entry))
 	b.click(openCase)
 	b.wants("只能由其所在部门暂停", "修改共享规则")
@@ -191,8 +193,8 @@ func reviewAtHolder(w world, b *tab, entry uint64) {
 	b.inspect("review-holder")
 
 	// The auditor's own viewing of that entry is not theirs to review.
-	w.Sync(t, demo.Minzheng)
-	rows, _, err := w.Clients[demo.Minzheng].Search(t.Context(), exchange.LedgerQuery{Operator: "audit"})
+	w.Sync(t, demodata.Minzheng)
+	rows, _, err := w.Clients[demodata.Minzheng].Search(t.Context(), exchange.LedgerQuery{Operator: "audit"})
 	if err != nil || len(rows) == 0 {
 		t.Fatalf("the auditor's viewings: %v, %v", rows, err)
 	}

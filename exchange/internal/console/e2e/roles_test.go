@@ -10,7 +10,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // roleMatrix lists the routes by the roles that may use them. ID stands for something that does not exist.
@@ -54,7 +54,7 @@ func (tr traffic) roles(b *tab) {
 	const links = `[...document.querySelectorAll(".menu a, main a")].map(a => a.getAttribute("href"))`
 	for _, role := range []exchange.AdminRole{exchange.AuditAdmin, exchange.SecurityAdmin, exchange.OwnerAdmin,
 		exchange.SystemAdmin} {
-		tr.login(b, demo.Zhujian, role).inspect("today-" + string(role))
+		tr.login(b, demodata.Zhujian, role).inspect("today-" + string(role))
 		b.do(chromedp.EmulateViewport(1366, 640)) // what a browser leaves of a screen of 768 pixels
 		if eval[float64](b, `document.querySelector(".menu a:last-child").getBoundingClientRect().bottom`) > 640 {
 			b.t.Errorf("the menu of %s does not fit the screen", role)

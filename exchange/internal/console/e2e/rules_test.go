@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // signPreview gives the first signature from the preview of an edit. The signer page must show the texts.
@@ -69,7 +70,7 @@ func (w workbench) nodeFile(dept exchange.Dept, name string) string {
 // editOwnRule changes a rule that has no roles.
 func editOwnRule(w workbench) {
 	b := w.b
-	w.as(demo.Gongan, exchange.OwnerAdmin)
+	w.as(demodata.Gongan, exchange.OwnerAdmin)
 	b.open("/console/rules/edit/gongan-own-household-01")
 	b.fill(`#logins [value=key]`, "")
 	b.fill(`#representatives [value=ethnicity]`, "")
@@ -82,16 +83,16 @@ func editOwnRule(w workbench) {
 	b.unfold("#exact")
 	b.wants("logins: [key]", "representatives: [birth_date, name]")
 	w.signPreview("本人每次查询", "代办人可以查看")
-	w.countersign(demo.Gongan, exchange.SecurityAdmin, rulesPage, "本人数字证书")
+	w.countersign(demodata.Gongan, exchange.SecurityAdmin, rulesPage, "本人数字证书")
 }
 
 func editRules(w workbench) {
 	const file, form = "rules/civil-marriage-record.yaml", "/console/rules/edit/minzheng-marriage-01"
 	const signed = "rules/rules.signed"
-	b, original := w.b, w.nodeFile(demo.Minzheng, file)
-	backedUp := w.nodeFile(demo.Minzheng, signed)
+	b, original := w.b, w.nodeFile(demodata.Minzheng, file)
+	backedUp := w.nodeFile(demodata.Minzheng, signed)
 	w.lookUp(clerk, demo.Wife(), "ZJ-RULES-1")
-	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	w.as(demodata.Minzheng, exchange.OwnerAdmin)
 	b.open("/console/rules")
 	b.click(`a[href="` + form + `"]`)
 	b.lacks(" open=")
@@ -115,7 +116,7 @@ func editRules(w workbench) {
 	b.unfold("#exact")
 	b.wants("marital_status: compare", "最近 30 天")
 	b.inspect("rule-preview")
-	if w.nodeFile(demo.Minzheng, file) != original {
+	if w.nodeFile(demodata.Minzheng, file) != original {
 		w.t.Fatal("a session alone has changed the file")
 	}
 	w.signPreview("只能核对：", "〗 (marital_status)")
@@ -132,24 +133,25 @@ func editRules(w workbench) {
 	b.click("#remove")
 	b.wants("都须重新签名", "待移除")
 	b.click("#sign")
-	w.edit(file, w.nodeFile(demo.Minzheng, file), original)
+	w.edit(file, w.nodeFile(demodata.Minzheng, file), original)
 	w.s.sign(b)
 	b.wants("内容已发生变化")
 
-	b.open("/console/rules/new?request=" + path.Base(w.requestShare(demo.Gongan)))
+	b.open("/console/rules/new?request=" + path.Base(w.requestShare(demodata.Gongan)))
 	b.wants("请勾选允许办理的事项")
 	b.fill(`#matters-0 [value="`+string(demo.StoryMatter)+`"]`, "")
-	w.acceptRule(demo.Minzheng, "待新增", "公安", "只能核对")
+	w.acceptRule(demodata.Minzheng, "待新增", "公安", "只能核对")
 	b.open("/console/rules")
 	const added = `#in-force a[href$="civil-marriage-record-01"]`
 	b.click(added)
 	b.click("#remove")
 	w.signPreview()
-	if w.nodeFile(demo.Minzheng, "rules/civil-marriage-record-01.yaml") != "" {
+	if w.nodeFile(demodata.Minzheng, "rules/civil-marriage-record-01.yaml") != "" {
 		w.t.Error("the removed rule's file is still there")
 	}
 	b.lacks(`id="outdated"`)
-	undoRestore := w.editFile(filepath.Join(w.NodeDir(demo.Minzheng), signed), w.nodeFile(demo.Minzheng, signed),
+	undoRestore := w.editFile(filepath.Join(w.NodeDir(demodata.Minzheng), signed), w.nodeFile(demodata.Minzheng,
+		signed),
 		backedUp)
 	b.open(rulesPage)
 	b.require("#outdated")
@@ -161,7 +163,7 @@ func editRules(w workbench) {
 	b.require(added)
 	b.lacks(`id="pending"`)
 
-	w.login(b, demo.Gongan, exchange.OwnerAdmin).open("/console/rules")
+	w.login(b, demodata.Gongan, exchange.OwnerAdmin).open("/console/rules")
 	b.wants("≥ 18")
 	b.lacks("age&gt;=18")
 }
@@ -169,8 +171,8 @@ func editRules(w workbench) {
 // draftMatchRule previews the first rule of an item about rolls.
 func draftMatchRule(w workbench) {
 	b := w.b
-	file := w.Config(w.t, demo.Minzheng).Catalogue
-	items, _, err := governance.ReadCatalogue(file, demo.Minzheng)
+	file := w.Config(w.t, demodata.Minzheng).Catalogue
+	items, _, err := governance.ReadCatalogue(file, demodata.Minzheng)
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -183,19 +185,21 @@ func draftMatchRule(w workbench) {
 	item.Documents = nil
 	item.Fields = []exchange.CatalogueField{{Name: exchange.MatchField, Title: "姓名", TitleEN: "Name", Type: "text",
 		Modes: []exchange.Mode{exchange.Exists}}}
-	publish := func() { must(admin.PublishCatalogue().Call(w.t.Context(), w.Admin(w.t, demo.Minzheng), admin.None{})) }
+	publish := func() {
+		must(admin.PublishCatalogue().Call(w.t.Context(), w.Admin(w.t, demodata.Minzheng), admin.None{}))
+	}
 	restore := w.editFile(file, "[", "["+string(must(json.Marshal(item)))+",")
 	defer publish()
 	defer restore()
 	publish()
 
-	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	w.as(demodata.Minzheng, exchange.OwnerAdmin)
 	b.open("/console/catalogue/minzheng/" + string(item.Item))
 	b.wants("比对名单", "只答复名单上的人是否在册")
 	b.open("/console/rules/new?item=" + string(item.Item))
 	b.wants("看不到任何数据值")
 	b.lacks(`id="per_case"`)
-	b.fill("#dept-0", string(demo.Zhujian))
+	b.fill("#dept-0", string(demodata.Zhujian))
 	b.fill(`#matters-0 [value="`+string(demo.StoryMatter)+`"]`, "")
 	b.fill(`#roles-0 [value=case_handler]`, "")
 	b.fill(`#purposes input`, "")
@@ -210,7 +214,7 @@ func breakAndRepair(w workbench) {
 	const fault = "没有规则允许为用途 “住房保障资格核定”"
 	b := w.b
 	replacePurpose := func(from, to string) {
-		w.as(demo.Minzheng, exchange.OwnerAdmin)
+		w.as(demodata.Minzheng, exchange.OwnerAdmin)
 		b.open("/console/rules/edit/minzheng-marriage-01")
 		b.unfold(".form-part:not([open])")
 		b.press(`#purposes [value=` + from + `]`)
@@ -222,7 +226,7 @@ func breakAndRepair(w workbench) {
 	b.wantsChinese()
 	b.inspect("rule-breaks")
 	w.signPreview()
-	w.countersign(demo.Minzheng, exchange.SecurityAdmin, rulesPage, fault)
+	w.countersign(demodata.Minzheng, exchange.SecurityAdmin, rulesPage, fault)
 	b.open("/console/")
 	b.wants(fault)
 	b.inspectBoth("today-broken")
@@ -243,7 +247,7 @@ func breakAndRepair(w workbench) {
 		w.s.sign(b)
 	}
 	signRevival()
-	w.as(demo.Minzheng, exchange.SecurityAdmin)
+	w.as(demodata.Minzheng, exchange.SecurityAdmin)
 	b.open(rulesPage)
 	b.inspectBoth("rule-revives-second")
 	signRevival()
@@ -272,7 +276,7 @@ func (w workbench) refusedRules(address string) {
 	} {
 		refused(address, fault, want)
 	}
-	fresh := "/console/rules/new?item=" + string(demo.MarriageRecord)
+	fresh := "/console/rules/new?item=" + string(demodata.MarriageRecord)
 	w.b.open(fresh)
 	refused(fresh, "revision="+eval[string](w.b, `document.querySelector("[name=revision]").value`), "已有另一条规则")
 	w.b.open(address)
@@ -287,7 +291,7 @@ func editRoster(w workbench) {
 			w.t.Fatalf("%s is %s: %v", number, a.Outcome, a.Reasons)
 		}
 	}
-	w.as(demo.Zhujian, exchange.OwnerAdmin)
+	w.as(demodata.Zhujian, exchange.OwnerAdmin)
 	w.fillPerson(id, "王芳", "case_handler", writeTemp(w.t, "wrong.pem", []byte("a secret")))
 	b.click("#preview")
 	b.wants("这不是 PEM 格式")
@@ -297,10 +301,11 @@ func editRoster(w workbench) {
 	b.click("#preview")
 	b.wants("新增", "密钥指纹")
 	w.signPreview(id)
-	w.countersign(demo.Zhujian, exchange.SecurityAdmin, rosterPage, "王芳（op-0861）")
+	w.countersign(demodata.Zhujian, exchange.SecurityAdmin, rosterPage, "王芳（op-0861）")
 	serves("ZJ-STAFF-1", true)
 
-	must(w.Nodes[demo.Zhujian].Suspend(w.t.Context(), admin.Suspension{Operators: []exchange.Operator{id}}))
+	must(w.Nodes[demodata.Zhujian].Publisher().Suspend(w.t.Context(),
+		admin.Suspension{Operators: []exchange.Operator{id}}))
 	b.open(form)
 	b.inspectBoth("roster-form")
 	b.fill("#name", "王<b>芳")
@@ -315,7 +320,7 @@ func editRoster(w workbench) {
 	b.open(form)
 	b.click("#reinstate")
 	w.signPreview("将恢复权限：〖", id)
-	w.countersign(demo.Zhujian, exchange.OwnerAdmin, rosterPage, "解除暂停")
+	w.countersign(demodata.Zhujian, exchange.OwnerAdmin, rosterPage, "解除暂停")
 	serves("ZJ-STAFF-3", true)
 	b.open(form)
 	b.click("#remove")
@@ -328,7 +333,7 @@ func editRoster(w workbench) {
 	w.s.sign(b)
 	b.lacks(`id="pending"`, "待移除")
 
-	w.login(b, demo.Zhujian, exchange.AuditAdmin).open("/console/ledger?operator=" + id)
+	w.login(b, demodata.Zhujian, exchange.AuditAdmin).open("/console/ledger?operator=" + id)
 	b.wants("王芳（op-0861）")
 	b.open("/console/rules")
 	b.wants("不得查询")

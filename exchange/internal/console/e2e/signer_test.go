@@ -15,7 +15,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/oversight/offline"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -24,8 +24,8 @@ func TestSignerLogin(t *testing.T) {
 	t.Parallel()
 	b := newBrowser(t)
 	w := newWorld(t)
-	url := w.Site(demo.Zhujian).URL
-	keyFile, passphrase := w.keyOf(demo.Zhujian, exchange.AuditAdmin)
+	url := w.Site(demodata.Zhujian).URL
+	keyFile, passphrase := w.keyOf(demodata.Zhujian, exchange.AuditAdmin)
 	s := openSigner(b)
 	s.inspectOffline("signer-locked")
 
@@ -58,7 +58,7 @@ func TestSignerLogin(t *testing.T) {
 
 	for role, name := range map[exchange.AdminRole]string{exchange.AuditAdmin: "审计管理员", exchange.OwnerAdmin: "业务负责人",
 		exchange.SecurityAdmin: "安全管理员", exchange.SystemAdmin: "系统管理员"} {
-		w.switchUser(s, b, demo.Zhujian, role)
+		w.switchUser(s, b, demodata.Zhujian, role)
 		b.wants(name)
 	}
 	s.press("#lock")
@@ -67,9 +67,9 @@ func TestSignerLogin(t *testing.T) {
 
 // signerFailures checks that each mistake at log-in is named.
 func signerFailures(t *testing.T, w world, s signerTab) {
-	url := w.Site(demo.Zhujian).URL
-	keyFile, passphrase := w.keyOf(demo.Zhujian, exchange.AuditAdmin)
-	foreignKey, foreignPassphrase := w.keyOf(demo.Minzheng, exchange.AuditAdmin)
+	url := w.Site(demodata.Zhujian).URL
+	keyFile, passphrase := w.keyOf(demodata.Zhujian, exchange.AuditAdmin)
+	foreignKey, foreignPassphrase := w.keyOf(demodata.Minzheng, exchange.AuditAdmin)
 	key, err := os.ReadFile(keyFile)
 	if err != nil {
 		t.Fatal(err)
@@ -84,7 +84,7 @@ func signerFailures(t *testing.T, w world, s signerTab) {
 	s.ignoreComplaints()
 	for _, c := range []struct{ keyFile, passphrase, address, want string }{
 		{keyFile, passphrase + "x", url, "口令不正确"},
-		{w.Site(demo.Zhujian).Config, passphrase, url, "不是密钥文件"},
+		{w.Site(demodata.Zhujian).Config, passphrase, url, "不是密钥文件"},
 		{writeTemp(t, "cut.xq", key[:len(key)-1]), passphrase, url, "密钥文件已损坏"},
 		{keyFile, passphrase, "民政局", "节点地址格式不对"},
 		{keyFile, passphrase, hangUp(t), "无法连接"},

@@ -9,6 +9,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // Neither the story's matter nor its item exists at the start.
@@ -24,9 +25,9 @@ func shareFromNothing(w workbench) {
 	book := w.workbook([][]string{{"身份证号", "姓名", "救助标准", "备注"}, {citizen.ID, demo.UnmarriedName, amount, "不应提供"},
 		{demo.Elder().ID, demo.ElderName, "800.5", "无"}}, "名册")
 
-	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	w.as(demodata.Minzheng, exchange.OwnerAdmin)
 	b.open("/console/items/new")
-	b.fill("#code-1", string(demo.MarriageRecord))
+	b.fill("#code-1", string(demodata.MarriageRecord))
 	w.uploadExport(book)
 	b.wants("“目录项代码（可不填）”未填写或")
 	b.fill("#code-1", reliefItem)
@@ -40,25 +41,25 @@ func shareFromNothing(w workbench) {
 	b.fill("#keywords", "困难户、帮扶金")
 	b.click("#rename")
 	w.s.sign(b, "困难户、帮扶金")
-	w.Sync(w.t, demo.Zhujian)
+	w.Sync(w.t, demodata.Zhujian)
 
-	w.as(demo.Zhujian, exchange.OwnerAdmin)
+	w.as(demodata.Zhujian, exchange.OwnerAdmin)
 	w.find("帮扶金")
 	b.wants(title)
 	w.find("救助标准")
 	b.wants(title, "未授权", "姓名会与“姓名”核对")
 	b.click("#apply")
 	b.fill(`[name=view][value="amount:value"]`, "")
-	b.fill(`#purpose [value="`+string(demo.StoryPurpose)+`"]`, "")
+	b.fill(`#purpose [value="`+string(demodata.StoryPurpose)+`"]`, "")
 	request := w.submitApplication(title, "救助标准：原值")
 
-	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	w.as(demodata.Minzheng, exchange.OwnerAdmin)
 	task := `#tasks a[href$="` + path.Base(request) + `"]`
 	b.click(task)
 	b.fill("#document", "民函〔2026〕8号")
 	b.click("#approve")
 	w.s.sign(b, "同意并开通", title)
-	w.Sync(w.t, demo.Zhujian)
+	w.Sync(w.t, demodata.Zhujian)
 
 	w.matterFromGrant(request, title)
 	b.open(request)
@@ -67,11 +68,11 @@ func shareFromNothing(w workbench) {
 	b.wants("租房补贴", "事项所需")
 	w.enrolInBrowser()
 
-	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	w.as(demodata.Minzheng, exchange.OwnerAdmin)
 	b.wants("尚缺规则")
 	b.click(task)
 	b.click("#rule")
-	w.acceptRule(demo.Minzheng, title, "住建", "“身份证号”列是当事人本人的号码", "数据共 2 行") // both see the reading
+	w.acceptRule(demodata.Minzheng, title, "住建", "“身份证号”列是当事人本人的号码", "数据共 2 行") // both see the reading
 	b.open(request)
 	b.lacks(`id="rule"`, "规则未全部允许")
 	w.Sync(w.t, w.Running()...)
@@ -91,7 +92,7 @@ func shareFromNothing(w workbench) {
 	b.click("tbody a")
 	b.wants("ZJ-STORY-1", "不予批准", "已享受同类补贴")
 	b.inspectBoth("counter-closed")
-	w.login(b, demo.Zhujian, exchange.AuditAdmin).open("/console/ledger")
+	w.login(b, demodata.Zhujian, exchange.AuditAdmin).open("/console/ledger")
 	b.fill("#q", "周洁 帮扶金")
 	b.click("#search")
 	b.wants("ZJ-STORY-1")
@@ -112,7 +113,7 @@ func shareFromNothing(w workbench) {
 // matterFromGrant has housing publish the story's matter, before the holder has a rule for it.
 func (w workbench) matterFromGrant(grant, item string) {
 	b := w.b
-	w.as(demo.Zhujian, exchange.OwnerAdmin)
+	w.as(demodata.Zhujian, exchange.OwnerAdmin)
 	b.open(grant)
 	b.wants("还没有事项使用这项授权")
 	b.click("#matter")
@@ -137,18 +138,18 @@ func (w workbench) matterFromGrant(grant, item string) {
 	b.lacks("income-certificate)")
 	w.signPreview("租房补贴", "〖救助标准〗 (amount)")
 	b.inspectBoth("matter-change")
-	w.countersign(demo.Zhujian, exchange.SecurityAdmin, mattersPage, "租房补贴", "核定依据")
+	w.countersign(demodata.Zhujian, exchange.SecurityAdmin, mattersPage, "租房补贴", "核定依据")
 }
 
 // enrolInBrowser has two clerks make their keys, and housing put them on its roster.
 func (w workbench) enrolInBrowser() {
 	for _, c := range []struct{ id, typed, name string }{{"story-1", "ｓｔｏｒｙ－１", "周洁"}, {"story-2", "story-2", "吴刚"}} {
 		private, public := w.createKey(passphraseOf(c.id))
-		must(0, os.WriteFile(w.clerkKey(demo.Zhujian, c.id), private, 0o600))
-		w.as(demo.Zhujian, exchange.OwnerAdmin)
+		must(0, os.WriteFile(w.clerkKey(demodata.Zhujian, c.id), private, 0o600))
+		w.as(demodata.Zhujian, exchange.OwnerAdmin)
 		w.fillPerson(exchange.Operator(c.typed), c.name, "case_handler", writeTemp(w.t, "key.pem", public))
 		w.b.click("#preview")
 		w.signPreview(c.id, c.name)
 	}
-	w.countersign(demo.Zhujian, exchange.SecurityAdmin, rosterPage, "周洁", "吴刚")
+	w.countersign(demodata.Zhujian, exchange.SecurityAdmin, rosterPage, "周洁", "吴刚")
 }

@@ -17,6 +17,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -41,7 +42,8 @@ func newWorldAfter(t *testing.T, prepare func(world), others ...exchange.Dept) w
 	c := nodetest.NewTLS13(t)
 	c.AvoidMidnight()
 	prepare(world{c, t})
-	c.Start(t, append([]exchange.Dept{demo.Gongan, demo.Minzheng, demo.Renshe, demo.Zhujian}, others...)...)
+	c.Start(t, append([]exchange.Dept{demodata.Gongan, demodata.Minzheng, demodata.Renshe, demodata.Zhujian},
+		others...)...)
 	c.Ready(t)
 	return world{c, t}
 }
@@ -78,11 +80,11 @@ func (w world) lookUp(by exchange.Operator, subject exchange.Subject, number exc
 	edits ...func(*exchange.Question)) exchange.Answer {
 	w.t.Helper()
 	view := exchange.View{Field: "marital_status", Mode: exchange.Value}
-	housing := w.Clients[demo.Zhujian]
+	housing := w.Clients[demodata.Zhujian]
 	duty, err := housing.RegisterDuty(w.t.Context(), rand.Text(), exchange.DutyForm{
-		Covered: exchange.Covered{Provider: demo.Minzheng, Subject: subject, Matter: demo.StoryMatter, Case: number,
-			Purposes: []exchange.Purpose{demo.StoryPurpose}, NotAfter: w.Now().Add(72 * time.Hour), MaxReads: 5,
-			Views: []exchange.ItemView{{Item: demo.MarriageRecord, View: view}}},
+		Covered: exchange.Covered{Provider: demodata.Minzheng, Subject: subject, Matter: demo.StoryMatter, Case: number,
+			Purposes: []exchange.Purpose{demodata.StoryPurpose}, NotAfter: w.Now().Add(72 * time.Hour), MaxReads: 5,
+			Views: []exchange.ItemView{{Item: demodata.MarriageRecord, View: view}}},
 		Statutes: []exchange.Statute{{Act: "公共租赁住房管理办法", Article: "第七条", Duty: "审核申请人的婚姻状况"}}})
 	if err != nil {
 		w.t.Fatal(err)
@@ -94,13 +96,14 @@ func (w world) lookUp(by exchange.Operator, subject exchange.Subject, number exc
 func (w world) ask(by exchange.Operator, subject exchange.Subject, number exchange.Case, basis string,
 	edits ...func(*exchange.Question)) exchange.Answer {
 	w.t.Helper()
-	q := exchange.Question{Holder: demo.Minzheng,
-		Item: demo.MarriageRecord, Subject: subject, Purpose: demo.StoryPurpose, Matter: demo.StoryMatter, Case: number,
+	q := exchange.Question{Holder: demodata.Minzheng,
+		Item: demodata.MarriageRecord, Subject: subject, Purpose: demodata.StoryPurpose, Matter: demo.StoryMatter,
+		Case:     number,
 		Operator: by, Authority: basis, Views: []exchange.View{{Field: "marital_status", Mode: exchange.Value}}}
 	for _, edit := range edits {
 		edit(&q)
 	}
-	answer, err := w.Clients[demo.Zhujian].Ask(w.t.Context(), rand.Text(), q)
+	answer, err := w.Clients[demodata.Zhujian].Ask(w.t.Context(), rand.Text(), q)
 	if err != nil {
 		w.t.Fatal(err)
 	}

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/internal/oversight/review/emergency"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/lang"
+	"xinqiao/ledger/index"
 )
 
 //go:embed templates static i18n
@@ -75,7 +76,7 @@ type Audit interface {
 
 // Analysis is the optional part of Audit: the counts and orders of a search that need every matching row.
 type Analysis interface {
-	Breakdown(q exchange.LedgerQuery) (audit.Breakdown, error)
+	Breakdown(q exchange.LedgerQuery) (index.Breakdown, error)
 	Sorted(ctx context.Context, officer string, q exchange.LedgerQuery, o audit.Order) ([]exchange.LedgerRow, error)
 }
 

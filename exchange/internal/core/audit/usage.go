@@ -21,9 +21,6 @@ type Usage struct {
 	Missing             exchange.Missing      // whose accesses Items, Reasons and Operators may lack
 }
 
-// A Breakdown is a part of Usage that is much cheaper to count.
-type Breakdown = index.Breakdown
-
 // Activity is what one operator requested or approved.
 type Activity struct {
 	Department exchange.Dept

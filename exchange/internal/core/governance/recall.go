@@ -12,7 +12,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/normalize"
 	"xinqiao/ledger"
-	"xinqiao/policy/authority"
+	"xinqiao/policy"
 	"xinqiao/policy/rule"
 )
 
@@ -77,7 +77,7 @@ func ReadRecall(e gm.Engine, content []byte) (r Recall, err error) {
 		err = errors.New(`item does not have the form "class/name"`)
 	case f.From.Unix() <= 0 || !f.From.Before(f.To):
 		err = errors.New("the period does not begin before it ends")
-	case strings.TrimSpace(f.Reason) == "" || len([]rune(f.Reason)) > maxRecallReason || !authority.Printable(f.Reason):
+	case strings.TrimSpace(f.Reason) == "" || len([]rune(f.Reason)) > maxRecallReason || !policy.Printable(f.Reason):
 		err = fmt.Errorf("the reason must be one line of at most %d characters", maxRecallReason)
 	}
 	return r, err

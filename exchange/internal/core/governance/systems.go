@@ -10,7 +10,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/policy/authority"
+	"xinqiao/policy"
 	"xinqiao/policy/rule"
 )
 
@@ -58,7 +58,7 @@ func DecodeSystems(files map[string][]byte) (list []System, err error) {
 	if err := canon.Unmarshal(files[rule.SystemsFile], &list); err != nil {
 		return nil, fmt.Errorf("read the list of systems: %w", err)
 	}
-	unprintable := func(text string) bool { return !authority.Printable(text) }
+	unprintable := func(text string) bool { return !policy.Printable(text) }
 	for i, s := range list {
 		texts := slices.Concat(s.Gateways, s.Scopes, []string{s.Name + string(s.Unit)})
 		ordered := i == 0 || list[i-1].Name < s.Name

@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // File is what it took to carry one file from a system of its issuer to one of another
@@ -54,12 +55,13 @@ const scan = "scan"
 
 // issue has civil affairs issue a licence with a file of so many bytes.
 func issue(ctx context.Context, civil *client.Client, bytes int64) error {
-	value, err := civil.SendFile(ctx, demo.Elder(), demo.AssistanceCertificate, page{}, bytes)
+	value, err := civil.SendFile(ctx, demo.Elder(), demodata.AssistanceCertificate, page{}, bytes)
 	if err != nil {
 		return fmt.Errorf("send the file: %w", err)
 	}
-	if _, err := civil.IssueLicence(ctx, exchange.LicenceForm{Item: demo.AssistanceCertificate, Subject: demo.Elder(),
-		Type: demo.Catalogue(demo.Minzheng)[0].Provider + "001", Serial: fmt.Sprintf("%010d", bytes), Fields: []exchange.LicenceField{{Field: "name", Value: demo.ElderName},
+	if _, err := civil.IssueLicence(ctx, exchange.LicenceForm{Item: demodata.AssistanceCertificate,
+		Subject: demo.Elder(),
+		Type:    demodata.Catalogue(demodata.Minzheng)[0].Provider + "001", Serial: fmt.Sprintf("%010d", bytes), Fields: []exchange.LicenceField{{Field: "name", Value: demo.ElderName},
 			{Field: "household_size", Value: "2"}, {Field: "monthly_amount", Value: "1450"}, {Field: scan, Value: value}}}); err != nil {
 		return fmt.Errorf("issue the licence: %w", err)
 	}
@@ -70,16 +72,16 @@ func issue(ctx context.Context, civil *client.Client, bytes int64) error {
 func aboutFile(people *demo.Population, i int) (exchange.ConsentForm, exchange.Question) {
 	view := exchange.View{Field: scan, Mode: exchange.Value}
 	form, q := people.Housing(i)
-	form.Subject, form.Views = demo.Elder(), []exchange.ItemView{{Item: demo.AssistanceCertificate, View: view}}
-	q.Subject, q.Item, q.Views = form.Subject, demo.AssistanceCertificate, []exchange.View{view}
+	form.Subject, form.Views = demo.Elder(), []exchange.ItemView{{Item: demodata.AssistanceCertificate, View: view}}
+	q.Subject, q.Item, q.Views = form.Subject, demodata.AssistanceCertificate, []exchange.View{view}
 	return form, q
 }
 
 // carry has civil affairs issue a licence with a file, and housing fetch it.
 func carry(ctx context.Context, c *demo.Cluster, people *demo.Population, mib int) (*File, error) {
 	f := &File{MiB: mib}
-	holder, requester := watchMemory(ctx, c, 20*time.Millisecond, demo.Minzheng), watchMemory(ctx, c, 20*time.Millisecond, demo.Zhujian)
-	f.HolderMiB[0], f.RequesterMiB[0] = c.Memory(demo.Minzheng)>>20, c.Memory(demo.Zhujian)>>20
+	holder, requester := watchMemory(ctx, c, 20*time.Millisecond, demodata.Minzheng), watchMemory(ctx, c, 20*time.Millisecond, demodata.Zhujian)
+	f.HolderMiB[0], f.RequesterMiB[0] = c.Memory(demodata.Minzheng)>>20, c.Memory(demodata.Zhujian)>>20
 	err := f.carry(ctx, c, people)
 	f.HolderMiB[1], f.RequesterMiB[1] = slices.Max(append(holder(), 0)), slices.Max(append(requester(), 0))
 	return f, err
@@ -87,12 +89,12 @@ func carry(ctx context.Context, c *demo.Cluster, people *demo.Population, mib in
 
 func (f *File) carry(ctx context.Context, c *demo.Cluster, people *demo.Population) error {
 	began := time.Now()
-	if err := issue(ctx, c.Client(demo.Minzheng), int64(f.MiB)<<20); err != nil {
+	if err := issue(ctx, c.Client(demodata.Minzheng), int64(f.MiB)<<20); err != nil {
 		return err
 	}
 	f.SentSeconds = time.Since(began).Seconds()
 	form, q := aboutFile(people, 0)
-	requester := c.Client(demo.Zhujian)
+	requester := c.Client(demodata.Zhujian)
 	consent, err := requester.Register(ctx, client.NewKey(), form)
 	if err != nil {
 		return fmt.Errorf("register a consent: %w", err)

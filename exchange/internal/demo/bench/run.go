@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // Options are the choices of a run.
@@ -75,7 +76,7 @@ func Run(ctx context.Context, o Options) (r Report, err error) {
 	if o.Progress == nil {
 		o.Progress = func(string, ...any) {}
 	}
-	o.Nodes = cmp.Or(o.Nodes, len(demo.Departments()))
+	o.Nodes = cmp.Or(o.Nodes, len(demodata.Departments()))
 	o.Progress("starting %d departments", o.Nodes)
 	people, err := demo.People()
 	if err != nil {
@@ -98,11 +99,11 @@ func Run(ctx context.Context, o Options) (r Report, err error) {
 		return r, err
 	}
 	if bytes := o.Mix.file(); bytes > 0 {
-		if err := issue(ctx, cluster.Client(demo.Minzheng), int64(bytes)); err != nil {
+		if err := issue(ctx, cluster.Client(demodata.Minzheng), int64(bytes)); err != nil {
 			return r, err
 		}
 	}
-	a := &asking{people: people, mix: o.Mix, rate: o.Rate, requester: cluster.Client(demo.Zhujian)}
+	a := &asking{people: people, mix: o.Mix, rate: o.Rate, requester: cluster.Client(demodata.Zhujian)}
 	if _, err := a.spell(ctx, o.Clients, o.For/10); err != nil { // connections and caches are no part of it
 		return r, err
 	}
@@ -171,7 +172,7 @@ func up(ctx context.Context, c *demo.Cluster) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Duration(len(c.Sites))*upWithin)
 	defer cancel()
 	// In groups, because the handshakes of many nodes at once would time out on one machine.
-	for group := range slices.Chunk(all(c), len(demo.Departments())) {
+	for group := range slices.Chunk(all(c), len(demodata.Departments())) {
 		for _, dept := range group {
 			if err := c.Start(dept); err != nil {
 				return err

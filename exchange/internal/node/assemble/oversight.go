@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/broker"
+	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/records"
@@ -124,7 +125,7 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casew
 				})
 		},
 		Metrics: func(s metrics.Scrape) {
-			now, oldest := h.Clock(), cmp.Or(forwarder.Status(), &admin.SyslogStatus{}).OldestPending
+			now, oldest := h.Clock(), cmp.Or(forwarder.Status(), &audit.SyslogStatus{}).OldestPending
 			s.Gauge("syslog_oldest_seconds", "Age of the oldest audit event that syslog has not received.",
 				now.Sub(cmp.Or(oldest, now)).Seconds())
 			open := flags.Open()

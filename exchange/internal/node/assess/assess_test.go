@@ -11,6 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/supply/source/database"
 	"xinqiao/exchange/internal/supply/source/department"
 	"xinqiao/exchange/internal/supply/source/service"
@@ -22,7 +23,7 @@ func wellRun() Facts {
 	f := Facts{Now: now, RestoreTest: now.AddDate(0, 0, -179), Sources: map[string]department.Config{},
 		Systems: []admin.Caller{{Name: "counter", Signature: true, Ends: now.AddDate(1, 0, 0)}},
 		Status: admin.ClusterStatus{Ready: true, Entries: 9, Cosigned: 9, CosignQuorum: 3, FailureTolerance: 1,
-			LastBackup: &now, Syslog: &admin.SyslogStatus{TLS: true, LastDelivery: now},
+			LastBackup: &now, Syslog: &audit.SyslogStatus{TLS: true, LastDelivery: now},
 			Custody: admin.Custody{Agent: true, SignInDevice: true, EncInDevice: true, MastersWrapped: true},
 			Standby: &admin.PairStatus{Paired: true, This: admin.HostStatus{State: admin.HostActive},
 				Other: &admin.HostStatus{State: admin.HostStandby}}}}

@@ -21,8 +21,8 @@ import (
 	"xinqiao/exchange/internal/node/health"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/peer"
-	"xinqiao/exchange/internal/peer/feature"
 	"xinqiao/ledger"
+	"xinqiao/ledger/buildinfo"
 	"xinqiao/ledger/replica"
 )
 
@@ -212,7 +212,7 @@ func (c *Cluster) status() peer.Status {
 		leader = ""
 	}
 	s := c.host.Ledger.Stats()
-	return peer.Status{Dept: c.host.Config.Department, Version: feature.Version, Origin: c.host.ID.Anchors.Origin,
+	return peer.Status{Dept: c.host.Config.Department, Version: buildinfo.Version, Origin: c.host.ID.Anchors.Origin,
 		Size: s.Size, Verified: s.Verified, Cosigned: s.CosignedSize,
 		Leader: leader, Time: c.host.Clock().UnixMilli(), Halted: s.Halted,
 		NoKey: c.host.CheckKeys() != nil}

@@ -11,6 +11,7 @@ import (
 
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/event/webhook"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/supply/source/department"
 	"xinqiao/exchange/internal/supply/source/service"
@@ -28,7 +29,8 @@ func TestTLSFiles(t *testing.T) {
 	}
 	got := dates{}
 	got.addFiles(host.Config{Portal: &host.Portal{Cert: chain},
-		Systems: []host.System{{Name: "a", Webhook: &host.Webhook{CA: bundle}}, {Name: "b", Webhook: &host.Webhook{}}},
+		Systems: []host.System{{Name: "a", Webhook: &webhook.Config{CA: bundle}},
+			{Name: "b", Webhook: &webhook.Config{}}},
 		Sources: map[string]department.Config{"tax": {Service: &service.Config{CA: bundle, Cert: chain,
 			Items: map[exchange.Item]service.Item{"tax/income": {}}}}}})
 	want := dates{

@@ -164,13 +164,10 @@ type System struct {
 	// without.
 	Unit exchange.Unit `yaml:"unit,omitempty"`
 	// Webhook, if set, receives the events that the system may read.
-	Webhook *Webhook `yaml:"webhook,omitempty"`
+	Webhook *webhook.Config `yaml:"webhook,omitempty"`
 	// Endpoints are its prepared requests, each of which it makes with one call.
 	Endpoints []exchange.Endpoint `yaml:"endpoints,omitempty"`
 }
-
-// Webhook is where a system receives its events.
-type Webhook = webhook.Config
 
 // Operator is one person on the roster.
 type Operator struct {

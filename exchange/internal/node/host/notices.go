@@ -7,11 +7,11 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/broker"
+	"xinqiao/exchange/internal/privacy/notice"
 )
 
 // ReadNotices reads the department's own texts for people who are to consent.
-func ReadNotices(e gm.Engine, files []string) (list []broker.ConsentNotice, err error) {
+func ReadNotices(e gm.Engine, files []string) (list []notice.ConsentNotice, err error) {
 	for _, file := range files {
 		raw, err := os.ReadFile(file)
 		if err != nil {
@@ -20,7 +20,7 @@ func ReadNotices(e gm.Engine, files []string) (list []broker.ConsentNotice, err 
 		if err := exchange.CheckUTF8(raw); err != nil {
 			return nil, fmt.Errorf("notices: %s: %w", filepath.Base(file), err)
 		}
-		n, err := broker.ReadConsentNotice(e, exchange.Typed(raw))
+		n, err := notice.ReadConsentNotice(e, exchange.Typed(raw))
 		if err != nil {
 			return nil, fmt.Errorf("notices: %s: %w", filepath.Base(file), err)
 		}

@@ -8,7 +8,7 @@ import (
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
-	"xinqiao/exchange/internal/broker"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 )
 
@@ -32,7 +32,7 @@ type OwnCerts struct {
 
 	mu      sync.Mutex
 	signers map[gm.Digest]ledger.SigningKey
-	openers []broker.Opener // newest first; replaced, never changed
+	openers []party.Opener // newest first; replaced, never changed
 }
 
 func newOwnCerts(keys keychain) *OwnCerts {
@@ -51,11 +51,11 @@ func (o *OwnCerts) add(pairs ...ledger.CertPair) {
 			}
 		}
 		id, err := cert.Inspect(p.Enc)
-		if err != nil || slices.ContainsFunc(o.openers, func(have broker.Opener) bool { return have.ID == id.Fingerprint }) {
+		if err != nil || slices.ContainsFunc(o.openers, func(have party.Opener) bool { return have.ID == id.Fingerprint }) {
 			continue
 		}
 		if u, ok := o.keys.openerOf(id.Key); ok {
-			o.openers = append([]broker.Opener{{ID: id.Fingerprint, Unwrapper: u}}, o.openers...)
+			o.openers = append([]party.Opener{{ID: id.Fingerprint, Unwrapper: u}}, o.openers...)
 		}
 	}
 }
@@ -79,7 +79,7 @@ func (o *OwnCerts) Signer(cert gm.Digest) (ledger.SigningKey, bool) {
 }
 
 // Openers returns the decryption keys, newest first.
-func (o *OwnCerts) Openers() []broker.Opener {
+func (o *OwnCerts) Openers() []party.Opener {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.openers

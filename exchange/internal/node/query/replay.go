@@ -6,8 +6,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/broker"
 	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/node/cluster"
 )
 
@@ -44,7 +44,7 @@ func (l *Ledger) replay(ctx context.Context, req admin.ReplayRequest, checked bo
 	}
 	draft := l.broker.Draft(book.Rules, book.Restrictions)
 	rows, next, err := l.index.Search(exchange.LedgerQuery{Dept: l.host.Config.Department, From: req.From, Page: exchange.Page{Cursor: req.Cursor, Limit: replayPage}})
-	page = admin.Replayed{Flips: []admin.Flip{}, Unjudged: map[broker.Gap]uint64{}, Next: next}
+	page = admin.Replayed{Flips: []admin.Flip{}, Unjudged: map[party.Gap]uint64{}, Next: next}
 	for _, row := range rows {
 		l.host.Priority.Yield(ctx)
 		if err := ctx.Err(); err != nil {

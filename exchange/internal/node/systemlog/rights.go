@@ -11,19 +11,14 @@ import (
 	"xinqiao/exchange/internal/server"
 )
 
-// rights are a system's credentials and what it may do, in the form in which they are signed.
-type rights = governance.System
-
-type fingerprint = governance.Fingerprint
-
-func (l *Log) fingerprint(public []byte) fingerprint {
+func (l *Log) fingerprint(public []byte) governance.Fingerprint {
 	sum := l.host.ID.Engine.Sum(public)
-	return fingerprint(sum[:])
+	return governance.Fingerprint(sum[:])
 }
 
 // rightsOf describes a configured system. The gateways are those of the running node: they change only at a start.
-func (l *Log) rightsOf(s server.System) (rights, error) {
-	r := rights{Name: s.Name, Expires: s.Expires.Unix(), Rate: s.Rate, Unit: s.Unit}
+func (l *Log) rightsOf(s server.System) (governance.System, error) {
+	r := governance.System{Name: s.Name, Expires: s.Expires.Unix(), Rate: s.Rate, Unit: s.Unit}
 	r.Endpoints = l.signedForms(s.Endpoints)
 	for _, scope := range slices.Compact(slices.Sorted(slices.Values(s.Scopes))) {
 		r.Scopes = append(r.Scopes, string(scope))
@@ -33,7 +28,7 @@ func (l *Log) rightsOf(s server.System) (rights, error) {
 		if err != nil {
 			return r, err
 		}
-		r.Token = fingerprint(tag[:])
+		r.Token = governance.Fingerprint(tag[:])
 	}
 	if !s.Key.IsZero() {
 		r.Key = l.fingerprint(s.Key.Bytes())
@@ -48,11 +43,11 @@ func (l *Log) rightsOf(s server.System) (rights, error) {
 }
 
 // restrict returns a configured system with only the given part of its rights.
-func (l *Log) restrict(s server.System, r rights) server.System {
-	if r.Token == (fingerprint{}) && !s.Signed {
+func (l *Log) restrict(s server.System, r governance.System) server.System {
+	if r.Token == (governance.Fingerprint{}) && !s.Signed {
 		s.TokenHash = gm.Digest{}
 	}
-	if r.Key == (fingerprint{}) {
+	if r.Key == (governance.Fingerprint{}) {
 		s.Key = gm.PublicKey{}
 	}
 	s.Certificates = slices.DeleteFunc(slices.Clone(s.Certificates),
@@ -67,14 +62,16 @@ func (l *Log) restrict(s server.System, r rights) server.System {
 	})
 }
 
-func hasTokenOrKey(r rights) bool { return r.Token != fingerprint{} || r.Key != fingerprint{} }
+func hasTokenOrKey(r governance.System) bool {
+	return r.Token != governance.Fingerprint{} || r.Key != governance.Fingerprint{}
+}
 
-func canCall(r rights) bool { return hasTokenOrKey(r) || len(r.Certificates) > 0 }
+func canCall(r governance.System) bool { return hasTokenOrKey(r) || len(r.Certificates) > 0 }
 
 // within returns the part of r that limit allows. A caller shows up to two factors: a token or a signature, and a
 // certificate. Requiring a further factor is allowed. Dropping one would let more callers in, so it leaves no
 // credential.
-func within(r, limit rights) rights {
+func within(r, limit governance.System) governance.System {
 	r.Scopes = common(r.Scopes, limit.Scopes)
 	r.Expires = min(r.Expires, limit.Expires)
 	r.Rate = min(r.Rate, limit.Rate)
@@ -84,10 +81,10 @@ func within(r, limit rights) rights {
 	allowed := canCall(limit) && len(common(r.Gateways, limit.Gateways)) == len(r.Gateways)
 	if hasTokenOrKey(limit) {
 		if r.Token != limit.Token {
-			r.Token = fingerprint{}
+			r.Token = governance.Fingerprint{}
 		}
 		if r.Key != limit.Key {
-			r.Key = fingerprint{}
+			r.Key = governance.Fingerprint{}
 		}
 		allowed = allowed && hasTokenOrKey(r)
 	}
@@ -96,8 +93,8 @@ func within(r, limit rights) rights {
 		allowed = allowed && len(r.Certificates) > 0
 	}
 	if !allowed {
-		r.Token = fingerprint{}
-		r.Key = fingerprint{}
+		r.Token = governance.Fingerprint{}
+		r.Key = governance.Fingerprint{}
 		r.Certificates = nil
 	}
 	return r

@@ -19,8 +19,8 @@ import (
 // A narrowing is what the operator has left of a version of the signed list. Each snapshot has one, so that only the
 // next version can bring anything back.
 type narrowing struct {
-	Version uint64   `cbor:"1,keyasint"`
-	Systems []rights `cbor:"2,keyasint,omitempty"` // those that differ from the list, without their endpoints
+	Version uint64              `cbor:"1,keyasint"`
+	Systems []governance.System `cbor:"2,keyasint,omitempty"` // those that differ from the list, without their endpoints
 	// Endpoints are the paths of the signed endpoints that were removed or changed. The list has the rest of them.
 	Endpoints []string `cbor:"3,keyasint,omitempty"`
 }
@@ -29,12 +29,12 @@ type narrowing struct {
 type ceiling struct {
 	version  uint64 // 0 without a signed list
 	invalid  error  // then nothing is signed
-	signed   map[string]rights
-	narrowed []map[string]rights
+	signed   map[string]governance.System
+	narrowed []map[string]governance.System
 	removed  []string // the paths of endpoints
 }
 
-func (c ceiling) limit(r rights) rights {
+func (c ceiling) limit(r governance.System) governance.System {
 	for _, narrowed := range c.narrowed {
 		if left, ok := narrowed[r.Name]; ok {
 			left.Endpoints = r.Endpoints
@@ -77,7 +77,7 @@ func (l *Log) ceiling() (ceiling, error) {
 }
 
 // verify returns the systems of a list that an owner and a security administrator had signed when it was published.
-func (l *Log) verify(list *ledger.Fact) (map[string]rights, error) {
+func (l *Log) verify(list *ledger.Fact) (map[string]governance.System, error) {
 	member := l.host.Ledger.AppliedFact(ledger.FactMember, exchange.Dept(list.Key))
 	terms, err := grounds.BundleTerms(l.host.Ledger.Origin(), list, member, list.Time)
 	if err != nil {
@@ -104,7 +104,7 @@ func (l *Log) Limit(in Filtered) (Filtered, error) {
 	if c.invalid != nil {
 		out.Signed.Invalid = c.invalid.Error()
 	}
-	granted := map[string]rights{}
+	granted := map[string]governance.System{}
 	for _, s := range in.standing { // a hold takes nothing off the signed list
 		granted[s.Name] = c.limit(c.signed[s.Name])
 	}
@@ -130,7 +130,7 @@ func (l *Log) Limit(in Filtered) (Filtered, error) {
 	return out, nil
 }
 
-func (c ceiling) narrowing(granted map[string]rights) narrowing {
+func (c ceiling) narrowing(granted map[string]governance.System) narrowing {
 	if c.invalid != nil {
 		return narrowing{} // it is not recorded over the last one, which applies again if the list does
 	}
@@ -160,7 +160,7 @@ func (l *Log) Draft(systems []server.System) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	list := []rights{}
+	list := []governance.System{}
 	for _, s := range systems {
 		r, err := l.rightsOf(s)
 		if err != nil {
@@ -172,6 +172,6 @@ func (l *Log) Draft(systems []server.System) ([]byte, error) {
 		}
 		list = append(list, r)
 	}
-	slices.SortFunc(list, func(a, b rights) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(list, func(a, b governance.System) int { return cmp.Compare(a.Name, b.Name) })
 	return canon.Marshal(list)
 }

@@ -18,6 +18,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/core/memo"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/ledger"
@@ -34,7 +35,7 @@ type Log struct {
 	host  *host.Host
 	noted chan struct{} // wakes Run
 
-	lists memo.Table[listVersion, map[string]rights] // the verified lists of other departments
+	lists memo.Table[listVersion, map[string]governance.System] // the verified lists of other departments
 
 	mu      sync.Mutex
 	loaded  bool

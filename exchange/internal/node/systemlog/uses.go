@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/endpoint"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/core/impact"
 	"xinqiao/exchange/internal/core/memo"
 	"xinqiao/exchange/internal/server"
@@ -101,9 +102,9 @@ func (l *Log) SignedUses(ctx context.Context, all bool) (uses []impact.Use, err 
 }
 
 // verifyOnce returns no systems for an invalid list, which admits none at its own node either.
-func (l *Log) verifyOnce(list, member *ledger.Fact) map[string]rights {
+func (l *Log) verifyOnce(list, member *ledger.Fact) map[string]governance.System {
 	version := listVersion{list.Version, member.Version}
-	signed, _ := memo.Get(&l.lists, version, func() (map[string]rights, int, error) {
+	signed, _ := memo.Get(&l.lists, version, func() (map[string]governance.System, int, error) {
 		signed, _ := l.verify(list)
 		return signed, len(list.Content), nil
 	})

@@ -14,9 +14,6 @@ import (
 	"xinqiao/ledger/buildinfo"
 )
 
-// Version is the version that this node reports to its peers.
-const Version = buildinfo.Version
-
 // Peers queries other members' nodes. *peer.Client implements it.
 type Peers interface {
 	Status(context.Context, exchange.Dept) (peer.Status, error)
@@ -39,7 +36,7 @@ func Survey(ctx context.Context, peers Peers, self exchange.Dept, members []exch
 	var wg sync.WaitGroup
 	for i, dept := range members {
 		if dept == self {
-			results[i] = Support{Department: self, Version: Version, Features: ledger.Features()}
+			results[i] = Support{Department: self, Version: buildinfo.Version, Features: ledger.Features()}
 			continue
 		}
 		wg.Go(func() { results[i] = Query(ctx, peers, dept) })

@@ -17,7 +17,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/policy"
-	"xinqiao/policy/authority"
 	"xinqiao/policy/profile"
 	"xinqiao/policy/rule"
 )
@@ -167,7 +166,7 @@ const maxName = 60
 // whose name is more than a name: holders write them, and this text goes out in this
 // department's.
 func (s speaker) named(zh, en, code string) string {
-	if name := s.pick(zh, en); name != "" && utf8.RuneCountInString(name) <= maxName && authority.Printable(name) {
+	if name := s.pick(zh, en); name != "" && utf8.RuneCountInString(name) <= maxName && policy.Printable(name) {
 		return name
 	}
 	return code

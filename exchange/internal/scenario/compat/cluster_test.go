@@ -16,7 +16,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -40,8 +40,8 @@ func (c *cluster) system(v tree, dept string) shell {
 	return sh
 }
 
-func (c *cluster) config(dept string) node.Config {
-	cfg, err := node.Load(filepath.Join(c.dir, dept, "node.yaml"))
+func (c *cluster) config(dept string) host.Config {
+	cfg, err := host.Load(filepath.Join(c.dir, dept, "node.yaml"))
 	check(c.t, err)
 	return cfg
 }

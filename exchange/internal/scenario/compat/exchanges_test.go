@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -51,9 +52,9 @@ func (e *exchanges) registerConsent(number exchange.Case) exchange.Question {
 	sh.write("subject.txt", subject.ID)
 	sh.write(string(number)+".scan", string(number))
 	consent := sh.run(registerCommand, number, number)
-	return exchange.Question{Holder: demo.Minzheng, Item: demo.MarriageRecord, Subject: subject, Case: number,
+	return exchange.Question{Holder: demodata.Minzheng, Item: demodata.MarriageRecord, Subject: subject, Case: number,
 		Authority: consent, Views: []exchange.View{{Field: "marital_status", Mode: exchange.Value}},
-		Purpose: demo.StoryPurpose, Matter: demo.StoryMatter, Operator: "op-0417"}
+		Purpose: demodata.StoryPurpose, Matter: demo.StoryMatter, Operator: "op-0417"}
 }
 
 func (e *exchanges) ask(key string, q exchange.Question) exchange.Answer {

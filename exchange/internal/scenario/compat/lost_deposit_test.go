@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -54,7 +55,7 @@ func TestDepositLostByRelease(t *testing.T) {
 	for _, dept := range []string{centre, "zhujian"} {
 		list := c.shell(current).run("xinqiao recall list --config %s/node.yaml -o json", dept)
 		recalls := decode[exchange.RecallList](t, list).Recalls
-		if len(recalls) != 1 || recalls[0].Item != demo.Lease || recalls[0].Recipients[0].Department != "zhujian" {
+		if len(recalls) != 1 || recalls[0].Item != demodata.Lease || recalls[0].Recipients[0].Department != "zhujian" {
 			t.Errorf("the recalls at %s: %s", dept, list)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -58,16 +59,17 @@ func (o *oversight) read(operator exchange.Operator, number exchange.Case, subje
 	o.t.Helper()
 	api, view := o.client("zhujian"), exchange.View{Field: "marital_status", Mode: exchange.Value}
 	duty, err := api.RegisterDuty(o.t.Context(), client.NewKey(), exchange.DutyForm{
-		Covered: exchange.Covered{Provider: demo.Minzheng, Subject: subject, Matter: demo.StoryMatter, Case: number,
-			Purposes: []exchange.Purpose{demo.StoryPurpose}, NotAfter: time.Now().Add(time.Hour), MaxReads: 1,
-			Views: []exchange.ItemView{{Item: demo.MarriageRecord, View: view}}},
+		Covered: exchange.Covered{Provider: demodata.Minzheng, Subject: subject, Matter: demo.StoryMatter, Case: number,
+			Purposes: []exchange.Purpose{demodata.StoryPurpose}, NotAfter: time.Now().Add(time.Hour), MaxReads: 1,
+			Views: []exchange.ItemView{{Item: demodata.MarriageRecord, View: view}}},
 		Statutes: []exchange.Statute{{Act: "公共租赁住房管理办法", Article: "第七条", Duty: "审核申请人的婚姻状况"}}})
 	check(o.t, err)
 	var a exchange.Answer
 	key := client.NewKey()
 	wait.For(o.t, "the holder responds", func() error { // after a restart, the parties have to connect again
-		a, err = api.Ask(o.t.Context(), key, exchange.Question{Holder: demo.Minzheng, Item: demo.MarriageRecord,
-			Subject: subject, Purpose: demo.StoryPurpose, Matter: demo.StoryMatter, Case: number, Operator: operator,
+		a, err = api.Ask(o.t.Context(), key, exchange.Question{Holder: demodata.Minzheng, Item: demodata.MarriageRecord,
+			Subject: subject, Purpose: demodata.StoryPurpose, Matter: demo.StoryMatter, Case: number,
+			Operator:  operator,
 			Authority: duty.ID, Views: []exchange.View{view}})
 		return err
 	})

@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // submitAsAuthority has the release sign a change with the sharing authority's key, and submit it at the centre.
@@ -32,7 +33,7 @@ func (r *records) writeSuccession() {
 	r.submitAsAuthority("member move weijian --to zhujian --item " + item + " --document 编办函3号")
 	r.probe(func() {
 		_, err := r.sdk(centre).RegisterDuty(r.t.Context(), client.NewKey(), exchange.DutyForm{
-			Covered: exchange.Covered{Provider: demo.Weijian, Subject: demo.Elder(), Matter: demo.BirthMatter,
+			Covered: exchange.Covered{Provider: demodata.Weijian, Subject: demo.Elder(), Matter: demo.BirthMatter,
 				Case: "MOVED-1", Purposes: []exchange.Purpose{"licence-check"}, NotAfter: time.Now().Add(time.Hour),
 				MaxReads: 1, Views: valueOf(item, "status")},
 			Statutes: []exchange.Statute{{Act: "医师法", Article: "第十三条", Duty: "核验执业资格"}}})

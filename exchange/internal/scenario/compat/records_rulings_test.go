@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/policy/rule"
 )
 
@@ -52,9 +53,9 @@ func (r *records) writeCourtOrders() {
 	court := r.sdk(centre)
 	sign := func(number exchange.Case) exchange.CourtOrderForm {
 		form := exchange.CourtOrderForm{Number: "执" + string(number), Document: ruling,
-			Covered: exchange.Covered{Provider: demo.Gongan, Subject: demo.Husband(), Matter: demo.RetirementMatter,
+			Covered: exchange.Covered{Provider: demodata.Gongan, Subject: demo.Husband(), Matter: demo.RetirementMatter,
 				Case: number, Purposes: []exchange.Purpose{"retirement"}, NotAfter: time.Now().AddDate(0, 0, 7),
-				MaxReads: 5, Views: valueOf(demo.HouseholdRecord, "name")}}
+				MaxReads: 5, Views: valueOf(demodata.HouseholdRecord, "name")}}
 		form.Signatures = r.signByClerks(court.CourtOrderToSign(r.t.Context(), form))
 		return form
 	}

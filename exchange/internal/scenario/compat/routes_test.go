@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/admin"
 )
 
 var (
@@ -68,7 +68,7 @@ func (c *cluster) recordRoutes(release tree, dept string) (requireServed func())
 func (c *cluster) socketRoutes(dept string, paths []string) map[string]bool {
 	client := &http.Client{Transport: &http.Transport{
 		DialContext: func(context.Context, string, string) (net.Conn, error) {
-			return net.Dial("unix", filepath.Join(c.dir, dept, "data", node.AdminSocket))
+			return net.Dial("unix", filepath.Join(c.dir, dept, "data", admin.SocketName))
 		}}}
 	defer client.CloseIdleConnections()
 	if status := c.status(client, "http://node", "GET /no-such-route"); status != http.StatusNotFound {

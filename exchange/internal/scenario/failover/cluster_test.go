@@ -23,8 +23,11 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	nodehost "xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/standby"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/loopback"
 	"xinqiao/exchange/testkit/wait"
@@ -34,9 +37,9 @@ import (
 
 // The three voters. The first two have a standby.
 const (
-	holder    = demo.Minzheng
-	requester = demo.Zhujian
-	observer  = demo.Gongan
+	holder    = demodata.Minzheng
+	requester = demodata.Zhujian
+	observer  = demodata.Gongan
 )
 
 // A cluster is the demo's six departments as processes, and two standbys.
@@ -65,7 +68,7 @@ type host struct {
 	cluster            *cluster
 	other              *host
 	dir                string
-	listen, advertise  node.Listen
+	listen, advertise  nodehost.Listen
 	api                *client.Client // does not retry
 	socket             *admin.Client
 	raftPort, peerPort port
@@ -110,7 +113,7 @@ func startCluster(t *testing.T, bin string, options ...func(*cluster)) *cluster 
 	t.Cleanup(c.Stop)
 	c.holder, c.requester = c.startFirstHost(t, holder), c.startFirstHost(t, requester)
 	c.observer = c.startHost(t, observer, &link{})
-	c.witness = c.startHost(t, demo.Weijian, &link{})
+	c.witness = c.startHost(t, demodata.Weijian, &link{})
 	for _, site := range n.Sites {
 		if !c.Running(site.Dept) {
 			check(t, c.Start(site.Dept))
@@ -129,7 +132,8 @@ func signMatter(t *testing.T, n *demo.Network) {
 	text := string(must(os.ReadFile(file))(t))
 	replaceInFile(t, file, text[strings.Index(text, "- id: contributions"):strings.Index(text, "- id: homes")], "")
 	replaceInFile(t, file, `, birth_date: {predicate: ["age>=18"]}`, "")
-	check(t, n.Site(requester).SignMatters(node.Standing{Origin: n.Origin, Rules: &node.RuleStanding{}}, time.Now()))
+	check(t, n.Site(requester).SignMatters(governance.Standing{Origin: n.Origin, Rules: &governance.RuleStanding{}},
+		time.Now()))
 }
 
 func (c *cluster) pairs() []*pair { return []*pair{c.holder, c.requester} }
@@ -184,7 +188,7 @@ func (c *cluster) startSecondHost(t *testing.T, p *pair) {
 
 // newHost puts proxies at a site's addresses. The peer port's is that of the link.
 func (c *cluster) newHost(t *testing.T, site demo.Site, l *link) *host {
-	cfg, port := must(node.Load(site.Config))(t), must(loopback.Claim(2))(t)
+	cfg, port := must(nodehost.Load(site.Config))(t), must(loopback.Claim(2))(t)
 	t.Cleanup(func() { check(t, port.Close()) })
 	h := &host{Site: site, cluster: c, dir: filepath.Dir(site.Config), listen: cfg.Listen,
 		api: client.New(site.URL, c.roots, site.Token).In("en").Once(), socket: admin.NewClient(cfg.Data)}
@@ -239,13 +243,13 @@ func (h *host) snapshot(t *testing.T, suffix string) {
 
 // replace sets a lost host up again from the other one, and starts it.
 func (h *host) replace(t *testing.T) {
-	must(node.SeedStandby(h.other.Config, h.dir, h.listen, h.advertise))(t)
+	must(standby.Seed(h.other.Config, h.dir, nodehost.Local{Listen: h.listen, Advertise: h.advertise}))(t)
 	h.start(t)
 }
 
 // replaceFromSnapshot is replace with a copy of the other host's data, so that its time does not grow with the run.
 func (h *host) replaceFromSnapshot(t *testing.T) {
-	must(node.SeedStandby(h.other.Config, h.dir, h.listen, h.advertise))(t)
+	must(standby.Seed(h.other.Config, h.dir, nodehost.Local{Listen: h.listen, Advertise: h.advertise}))(t)
 	check(t, os.Mkdir(filepath.Join(h.dir, "data"), 0o700))
 	h.other.signal(t, syscall.SIGSTOP)
 	run(t, "cp", filepath.Join(h.other.dir, "data", "ledger.db"), filepath.Join(h.dir, "data"))

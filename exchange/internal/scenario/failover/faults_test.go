@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"testing"
 
-	"xinqiao/exchange/internal/node"
+	nodehost "xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -90,7 +90,7 @@ const agentSocket = "agent/keys.sock"
 
 // startAgent serves a host's keys from the keyring in the directory of its department's first host.
 func (h *host) startAgent(t *testing.T) {
-	dir := filepath.Join(h.cluster.Dir, string(must(node.Load(h.Config))(t).Department))
+	dir := filepath.Join(h.cluster.Dir, string(must(nodehost.Load(h.Config))(t).Department))
 	socket := filepath.Join(h.dir, agentSocket)
 	agent := exec.Command(filepath.Join(h.cluster.bin, "xinqiao"), "keyring", "serve", "--socket", socket,
 		"--keyring", filepath.Join(dir, "keys.xq"), "--passphrase-file", filepath.Join(dir, "passphrase"))

@@ -21,7 +21,8 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	nodehost "xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/supply/source/department"
 	"xinqiao/exchange/internal/supply/source/export"
 )
@@ -83,7 +84,7 @@ func matchExample(t *testing.T, name string, item exchange.Item) []byte {
 
 // writeFiles adds the items, their source and the two officers.
 func (s *matchSuite) writeFiles(t *testing.T, n *demo.Network) {
-	cfg := must(node.Load(n.Site(holder).Config))(t)
+	cfg := must(nodehost.Load(n.Site(holder).Config))(t)
 	var catalogue []json.RawMessage
 	check(t, json.Unmarshal(must(os.ReadFile(cfg.Catalogue))(t), &catalogue))
 	tables := &export.Config{Dir: writeRegister(t), Items: map[exchange.Item]export.Table{}}
@@ -105,7 +106,7 @@ func (s *matchSuite) writeFiles(t *testing.T, n *demo.Network) {
 		replaceInFile(t, site.Config, "\noperators:\n",
 			fmt.Sprintf("\noperators:\n- {id: %s, role: %s, key: %[1]s.pem}\n", who, role))
 	}
-	check(t, site.SignRoster(nil, must(node.FoundingStanding(cfg.Genesis))(t), time.Now()))
+	check(t, site.SignRoster(nil, must(governance.FoundingStanding(cfg.Genesis))(t), time.Now()))
 }
 
 // share publishes the holder's rules and the requester's restrictions, and grants the items.
@@ -129,8 +130,9 @@ func (s *matchSuite) share(t *testing.T) {
 			must(h.api.Catalogue(t.Context(), string(item)))(t) // a read catches up first
 			return must(admin.Share().Call(t.Context(), h.socket, a))(t).ID
 		}
-		wanted := &node.CharterGrant{Provider: holder, Requester: requester, Item: item, Views: []string{"name:exists"},
-			Purposes: []exchange.Purpose{demo.StoryPurpose}, Scenario: "核验领取资格", Basis: "政务数据共享条例 第二十条",
+		wanted := &governance.CharterGrant{Provider: holder, Requester: requester, Item: item,
+			Views:    []string{"name:exists"},
+			Purposes: []exchange.Purpose{demodata.StoryPurpose}, Scenario: "核验领取资格", Basis: "政务数据共享条例 第二十条",
 			From: time.Now().Add(-time.Hour), To: time.Now().AddDate(1, 0, 0)}
 		id := act(atRequester, governance.ShareAct{Kind: "request", Wanted: wanted, Document: "1"})
 		act(atHolder, governance.ShareAct{Kind: "agree", Request: id, Document: "2"})

@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/matches"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
@@ -150,7 +151,7 @@ func (s *matchSuite) matchThrough(t *testing.T, kills func()) {
 }
 
 func (s *matchSuite) startMatch(t *testing.T, n int) matches.Match {
-	form := matches.Form{Holder: holder, Item: matchItems()[n/exchange.MaxMatches], Purpose: demo.StoryPurpose,
+	form := matches.Form{Holder: holder, Item: matchItems()[n/exchange.MaxMatches], Purpose: demodata.StoryPurpose,
 		Matter: demo.StoryMatter, Case: exchange.Case(fmt.Sprint("MATCH-", n)), Operator: matchOperator,
 		Supervisor: matchSupervisor, NotAfter: time.Now().AddDate(0, 0, 10),
 		Statutes: []exchange.Statute{{Act: "政务数据共享条例", Article: "第二十条", Duty: "核验领取资格"}}}

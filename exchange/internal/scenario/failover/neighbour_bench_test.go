@@ -26,7 +26,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	nodehost "xinqiao/exchange/internal/node/host"
 )
 
 const neighbourToken = "the-token-of-the-neighbour"
@@ -85,7 +85,7 @@ func startNeighbourhood(b *testing.B) *neighbourhood {
 	n.roots.AppendCertsFromPEM(network.WebCA)
 	replaceInFile(b, n.site.Config, "\nsystems:\n", fmt.Sprintf(
 		"\nsystems:\n- {name: neighbour, token_sm3: %x, scopes: [exchange, consent, catalogue], expires: %q}\n",
-		gm.Emmansun().Sum([]byte(neighbourToken)), must(node.Load(n.site.Config))(b).Systems[0].Expires))
+		gm.Emmansun().Sum([]byte(neighbourToken)), must(nodehost.Load(n.site.Config))(b).Systems[0].Expires))
 	n.Cluster = must(demo.NewCluster(network, filepath.Join(build(b), "xinqiao")))(b)
 	b.Cleanup(n.Stop)
 	for _, site := range network.Sites {

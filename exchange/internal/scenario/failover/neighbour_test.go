@@ -14,16 +14,18 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
 // frozen is the holder that stops responding. No workflow needs it.
-const frozen = demo.Shuiwu
+const frozen = demodata.Shuiwu
 
 // askFrozen sends a request that the frozen holder would deny, since it has no legal basis.
 func askFrozen(ctx context.Context, api *client.Client) error {
-	_, err := api.Ask(ctx, client.NewKey(), exchange.Question{Holder: frozen, Item: demo.IncomeCertificate,
-		Subject: demo.Wife(), Purpose: demo.StoryPurpose, Matter: demo.StoryMatter, Case: "FROZEN-1", Operator: officer,
+	_, err := api.Ask(ctx, client.NewKey(), exchange.Question{Holder: frozen, Item: demodata.IncomeCertificate,
+		Subject: demo.Wife(), Purpose: demodata.StoryPurpose, Matter: demo.StoryMatter, Case: "FROZEN-1",
+		Operator:  officer,
 		Authority: strings.Repeat("0", 32), Views: []exchange.View{{Field: "name", Mode: exchange.Value}}})
 	return err
 }

@@ -18,7 +18,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger/durable"
 )
@@ -57,9 +57,9 @@ func (s *suite) awaitRole(t *testing.T, p *pair, leads bool) *host {
 
 // forceElection suspends the observer until another voter leads.
 func (c *cluster) forceElection(t *testing.T) {
-	term := c.metric(t, demo.Weijian, "raft_term")
+	term := c.metric(t, demodata.Weijian, "raft_term")
 	check(t, c.Signal(observer, syscall.SIGSTOP))
-	wait.Until(t, "a new term begins", func() bool { return c.metric(t, demo.Weijian, "raft_term") != term })
+	wait.Until(t, "a new term begins", func() bool { return c.metric(t, demodata.Weijian, "raft_term") != term })
 	check(t, c.Signal(observer, syscall.SIGCONT))
 	wait.Until(t, "the observer follows", func() bool { return c.metric(t, observer, "raft_term") != term })
 }
@@ -122,7 +122,7 @@ func (s *suite) rotateKey(t *testing.T, h *host) (holds func() error) {
 
 // withdrawItem publishes an item that the load does not need, and withdraws it.
 func (s *suite) withdrawItem(t *testing.T, h *host) (holds func() error) {
-	extra := demo.Catalogue(holder)[0]
+	extra := demodata.Catalogue(holder)[0]
 	extra.Item = exchange.Item(fmt.Sprint("civil/withdrawn-", s.random.Uint32())) // that of an earlier trial is held
 	publish := func(ctx context.Context, h *host) (admin.CatalogueChange, error) {
 		return admin.PublishCatalogue().Call(ctx, h.socket, admin.None{})
@@ -133,7 +133,8 @@ func (s *suite) withdrawItem(t *testing.T, h *host) (holds func() error) {
 		})
 		return expect("the item is in the catalogue", len(items) > 0, want, err)
 	}
-	for i, items := range [][]exchange.CatalogueItem{append(demo.Catalogue(holder), extra), demo.Catalogue(holder)} {
+	for i, items := range [][]exchange.CatalogueItem{append(demodata.Catalogue(holder), extra),
+		demodata.Catalogue(holder)} {
 		check(t, durable.WriteFile(filepath.Join(h.dir, "catalogue.json"), must(json.Marshal(items))(t)))
 		must(publish(t.Context(), h))(t)
 		check(t, listed(i == 0))

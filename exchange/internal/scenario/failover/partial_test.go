@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -20,7 +20,7 @@ const (
 	// observeFor is longer than a wrong election or takeover would take to begin.
 	observeFor = 12 * time.Second
 	// bystander has no fault in any trial.
-	bystander = demo.Renshe
+	bystander = demodata.Renshe
 )
 
 // A hostRole is what a host does when it falls sick.

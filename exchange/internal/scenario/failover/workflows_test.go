@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/ledger"
 )
@@ -44,8 +45,8 @@ func fictitious(digits string) exchange.Subject {
 }
 
 func (c *cluster) newLicence() exchange.LicenceForm {
-	return exchange.LicenceForm{Item: demo.AssistanceCertificate, Subject: c.newSubject(),
-		Type: demo.Catalogue(holder)[0].Provider + "001", Serial: fmt.Sprint(c.serial.Add(1)),
+	return exchange.LicenceForm{Item: demodata.AssistanceCertificate, Subject: c.newSubject(),
+		Type: demodata.Catalogue(holder)[0].Provider + "001", Serial: fmt.Sprint(c.serial.Add(1)),
 		Fields: []exchange.LicenceField{{Field: "name", Value: demo.ElderName}, {Field: "household_size", Value: "1"},
 			{Field: "monthly_amount", Value: "900"}}}
 }

@@ -10,7 +10,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
@@ -42,7 +42,7 @@ func must[T any](v T, err error) T {
 // Publish adds the basis deceased to the baseline in a file and to the police's rule, and publishes Definition.
 func Publish(t *testing.T, c *nodetest.Cluster, baseline string) {
 	ctx := t.Context()
-	police := c.Admin(t, demo.Gongan)
+	police := c.Admin(t, demodata.Gongan)
 	widened := func(path string) []byte {
 		return bytes.Replace(must(os.ReadFile(path)), []byte("[consent,"), []byte("[consent, deceased,"), 1)
 	}
@@ -53,12 +53,12 @@ func Publish(t *testing.T, c *nodetest.Cluster, baseline string) {
 	order := must(standing.Order(gm.Emmansun(), keys, c.Now(), must(standing.NewBaseline(widened(baseline)))))
 	must(admin.SubmitOrder().Call(ctx, police, order))
 
-	rule := filepath.Join(c.Config(t, demo.Gongan).Rules, "population-household-record.yaml")
+	rule := filepath.Join(c.Config(t, demodata.Gongan).Rules, "population-household-record.yaml")
 	must(0, os.WriteFile(rule, widened(rule), 0o600))
 	standing = must(admin.Standing().Call(ctx, police, admin.StandingQuery{Rules: true}))
-	must(0, c.Site(demo.Gongan).SignRules(standing, c.Now()))
+	must(0, c.Site(demodata.Gongan).SignRules(standing, c.Now()))
 	must(admin.PublishRules().Call(ctx, police, admin.None{}))
 	c.Sync(t, c.Running()...)
-	c.WriteMatter(t, demo.Zhujian, File, Definition)
-	c.PublishMatters(t, demo.Zhujian)
+	c.WriteMatter(t, demodata.Zhujian, File, Definition)
+	c.PublishMatters(t, demodata.Zhujian)
 }

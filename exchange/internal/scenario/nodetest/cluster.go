@@ -28,7 +28,9 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -43,7 +45,7 @@ func Bootstrap(t testing.TB) *demo.Network {
 	return bootstrap(t, demoMembers(), time.Now())
 }
 
-func demoMembers() int { return len(demo.Departments()) }
+func demoMembers() int { return len(demodata.Departments()) }
 
 // population is shared by all clusters, which only read it.
 var population = sync.OnceValues(demo.People)
@@ -106,10 +108,10 @@ type Cluster struct {
 	OnCrashPoint atomic.Pointer[func(dept exchange.Dept, point string)]
 
 	// Configure, ShardLeaves and KeepLog apply to the nodes that start afterwards. See node.Options.
-	Configure            func(*node.Config)
+	Configure            func(*host.Config)
 	ShardLeaves, KeepLog uint64
 	// Tune, if set, changes the options of the nodes that start afterwards.
-	Tune func(exchange.Dept, *node.Options)
+	Tune func(exchange.Dept, *host.Options)
 
 	offset time.Duration // of the nodes' clock from the real one, without Skew
 	engine gm.Engine     // shared, so that each engine verifies a signature once; nil in benchmarks
@@ -201,9 +203,9 @@ func (c *Cluster) Running() []exchange.Dept {
 func (c *Cluster) NodeDir(dept exchange.Dept) string { return filepath.Dir(c.Site(dept).Config) }
 
 // Config returns the configuration with which Start runs dept's node.
-func (c *Cluster) Config(t testing.TB, dept exchange.Dept) node.Config {
+func (c *Cluster) Config(t testing.TB, dept exchange.Dept) host.Config {
 	t.Helper()
-	cfg, err := node.Load(c.Site(dept).Config)
+	cfg, err := host.Load(c.Site(dept).Config)
 	check(t, err)
 	if c.Configure != nil {
 		c.Configure(&cfg)
@@ -212,9 +214,9 @@ func (c *Cluster) Config(t testing.TB, dept exchange.Dept) node.Config {
 }
 
 // Options returns the options with which Start runs dept's node.
-func (c *Cluster) Options(dept exchange.Dept) node.Options {
+func (c *Cluster) Options(dept exchange.Dept) host.Options {
 	log := slog.New(slog.NewJSONHandler(&c.Log, &slog.HandlerOptions{Level: slog.LevelDebug}))
-	options := node.Options{
+	options := host.Options{
 		Engine:      c.engine,
 		Second:      c.second,
 		Root:        c.root,

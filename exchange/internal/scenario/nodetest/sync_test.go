@@ -6,19 +6,19 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 func TestAwaitEntries(t *testing.T) {
-	running := []exchange.Dept{demo.Gongan, demo.Minzheng, demo.Renshe}
-	lag := map[exchange.Dept]time.Duration{demo.Minzheng: 10 * time.Second, demo.Renshe: 20 * time.Second}
+	running := []exchange.Dept{demodata.Gongan, demodata.Minzheng, demodata.Renshe}
+	lag := map[exchange.Dept]time.Duration{demodata.Minzheng: 10 * time.Second, demodata.Renshe: 20 * time.Second}
 	for _, tc := range []struct {
 		readers []exchange.Dept
 		want    time.Duration
 	}{
-		{[]exchange.Dept{demo.Gongan}, 0},
-		{[]exchange.Dept{demo.Minzheng}, lag[demo.Minzheng]},
-		{nil, lag[demo.Renshe]},
+		{[]exchange.Dept{demodata.Gongan}, 0},
+		{[]exchange.Dept{demodata.Minzheng}, lag[demodata.Minzheng]},
+		{nil, lag[demodata.Renshe]},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			start := time.Now()

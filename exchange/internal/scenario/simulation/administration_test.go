@@ -14,7 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 )
 
 func bothAdministrators() []exchange.AdminRole {
@@ -62,7 +62,8 @@ func (s *simulation) publishRules(dept string, signers []exchange.AdminRole) err
 	s.writeRules(dept)
 	standing := s.standing(dept)
 	for _, role := range signers {
-		for _, change := range must(node.Signings(gm.Emmansun(), exchange.Dept(dept), s.config(dept).Rules, standing,
+		for _, change := range must(governance.Signings(gm.Emmansun(), exchange.Dept(dept), s.config(dept).Rules,
+			standing,
 			s.Now(), s.Now().AddDate(0, 6, 0))) {
 			change.ConfirmRevived()
 			checkSigned(change.Sign(s.keysOf(dept, string(role))))
@@ -82,7 +83,7 @@ func (s *simulation) publishRoster(dept string, signers []exchange.AdminRole, re
 		}
 	}
 	for _, role := range signers {
-		change, err := node.NextRosterReinstating(gm.Emmansun(), s.config(dept), standing, s.Now(),
+		change, err := host.NextRoster(gm.Emmansun(), s.config(dept), standing, s.Now(),
 			s.Now().AddDate(0, 6, 0), reinstate...)
 		if err != nil {
 			return err

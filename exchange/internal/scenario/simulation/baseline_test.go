@@ -12,7 +12,7 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/core/impact"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/ledger"
 	"xinqiao/policy/rule"
 )
@@ -87,13 +87,13 @@ func (s *simulation) submitOrder(standing governance.Standing, changes ...ledger
 
 // brokenUses returns what doctor says about a code.
 func (s *simulation) brokenUses(dept, code string) []string {
-	return filter(s.findings(dept, node.ReasonBrokenUse), func(text string) bool {
+	return filter(s.findings(dept, maintain.ReasonBrokenUse), func(text string) bool {
 		return strings.Contains(text, code)
 	})
 }
 
-func (s *simulation) findings(dept string, reason node.Reason) (texts []string) {
-	for _, f := range node.Doctor(s.ctx, s.site(dept).Config, s.Options(s.site(dept).Dept)) {
+func (s *simulation) findings(dept string, reason maintain.Reason) (texts []string) {
+	for _, f := range maintain.Doctor(s.ctx, s.site(dept).Config, s.Options(s.site(dept).Dept)) {
 		if f.Reason == reason {
 			texts = append(texts, f.Value)
 		}

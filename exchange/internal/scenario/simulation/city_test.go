@@ -19,8 +19,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/supply/source"
 	"xinqiao/exchange/internal/supply/source/department"
 	"xinqiao/exchange/internal/supply/source/export"
@@ -169,7 +169,7 @@ func (it item) views(fields []exchange.Field, separator string) (list []string) 
 }
 
 func (it item) catalogueEntry() exchange.CatalogueItem {
-	c := demo.Catalogue(exchange.Dept(it.holder))[0] // for the statutory attributes
+	c := demodata.Catalogue(exchange.Dept(it.holder))[0] // for the statutory attributes
 	c.Item = exchange.Item(it.name)
 	c.Title = it.name
 	c.TitleEN = it.name
@@ -258,13 +258,13 @@ func (s *simulation) writeRule(it item) {
 }
 
 func (s *simulation) writeConfig(dept string) {
-	var c node.Config // node.Load would make its paths absolute
+	var c host.Config // node.Load would make its paths absolute
 	check(yaml.Unmarshal(must(os.ReadFile(s.site(dept).Config)), &c))
 	partner := c.Systems[0]
 	partner.Name = "partner"
 	partner.Token = hashOf(s.tokens[dept][len(s.tokens[dept])-1])
 	partner.Endpoints = nil
-	c.Systems = []node.System{c.Systems[0], partner}
+	c.Systems = []host.System{c.Systems[0], partner}
 	if dept == requester {
 		c.Systems[0].Endpoints = s.endpoints()
 	}
@@ -275,18 +275,18 @@ func (s *simulation) writeConfig(dept string) {
 			if o.removed {
 				continue
 			}
-			c.Operators = append(c.Operators, node.Operator{ID: exchange.Operator(name), Role: exchange.Role(o.role),
+			c.Operators = append(c.Operators, host.Operator{ID: exchange.Operator(name), Role: exchange.Role(o.role),
 				Unit: exchange.Unit(o.unit), Key: filepath.Join(s.outside, name+".pub")})
 		}
 		for i := 0; dept == requester && i < rule.MaxUndivided/gm.HashSize; i++ { // so that the roster stands in parts
-			c.Operators = append(c.Operators, node.Operator{ID: exchange.Operator(fmt.Sprint("zz-", i)),
+			c.Operators = append(c.Operators, host.Operator{ID: exchange.Operator(fmt.Sprint("zz-", i)),
 				Role: reviewer})
 		}
 	} else {
 		c.Operators = nil
 		for _, name := range witnesses() {
 			c.Operators = append(c.Operators,
-				node.Operator{ID: name, Role: handler, Key: filepath.Join(s.outside, string(name)+".pub")})
+				host.Operator{ID: name, Role: handler, Key: filepath.Join(s.outside, string(name)+".pub")})
 		}
 		tables := &export.Config{Dir: "exports", Items: s.tables(dept)}
 		c.Sources = map[string]department.Config{"exports": {Tables: tables}}
@@ -345,7 +345,7 @@ func (s *simulation) writeFiles() {
 	}
 	for _, dept := range append(voters(), centre) {
 		s.writeConfig(dept)
-		catalogue := demo.Catalogue(exchange.Dept(dept))
+		catalogue := demodata.Catalogue(exchange.Dept(dept))
 		for _, it := range heldBy(dept) {
 			catalogue = append(catalogue, it.catalogueEntry())
 		}
@@ -413,11 +413,11 @@ func (s *simulation) allowRolls() {
 }
 
 func (s *simulation) grant(it item) {
-	s.grants[it] = s.share(it, requester, demo.StoryPurpose, it.fields())
+	s.grants[it] = s.share(it, requester, demodata.StoryPurpose, it.fields())
 }
 
 func (s *simulation) share(it item, to string, purpose exchange.Purpose, fields []exchange.Field) string {
-	wanted := &node.CharterGrant{Provider: exchange.Dept(it.holder), Requester: exchange.Dept(to),
+	wanted := &governance.CharterGrant{Provider: exchange.Dept(it.holder), Requester: exchange.Dept(to),
 		Item: exchange.Item(it.name), Views: it.views(fields, ":"), Purposes: []exchange.Purpose{purpose},
 		Scenario: "资格核定", Basis: "政务数据共享条例 第二十条", From: s.Now().Add(-time.Hour), To: s.Now().AddDate(1, 0, 0)}
 	id := must(call(s.town, to, admin.Share, governance.ShareAct{Kind: "request", Wanted: wanted,

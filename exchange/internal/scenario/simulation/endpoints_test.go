@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -43,7 +44,7 @@ func dutyStatutes() []exchange.Statute {
 func endpointFor(it item, kind string) exchange.Endpoint {
 	e := exchange.Endpoint{Name: it.fileName() + "-" + kind, Holder: exchange.Dept(it.holder),
 		Item: exchange.Item(it.name), Fields: []exchange.EndpointField{{Field: "value", Mode: exchange.Value}},
-		Purpose: demo.StoryPurpose, Matter: demo.StoryMatter, Basis: "consent"}
+		Purpose: demodata.StoryPurpose, Matter: demo.StoryMatter, Basis: "consent"}
 	if kind == "duty" {
 		e.Basis = "statutory_duty"
 		e.Statutes = dutyStatutes()

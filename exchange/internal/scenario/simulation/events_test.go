@@ -18,7 +18,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/core/event/webhook"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -55,9 +56,9 @@ func (s *simulation) addWebhook() {
 	s.t.Cleanup(server.Close)
 	secret := filepath.Join(filepath.Dir(s.site(centre).Config), "webhook.secret")
 	writeFile(secret, []byte("whsec_"+strings.Repeat("test", 11)+"\n"))
-	var c node.Config
+	var c host.Config
 	check(yaml.Unmarshal(must(os.ReadFile(s.site(centre).Config)), &c))
-	c.Systems[0].Webhook = &node.Webhook{URL: server.URL, SecretFile: filepath.Base(secret)}
+	c.Systems[0].Webhook = &webhook.Config{URL: server.URL, SecretFile: filepath.Base(secret)}
 	writeFile(s.site(centre).Config, must(yaml.Marshal(c)))
 	s.writeConfig(centre)
 	must(call(s.town, centre, admin.ReloadSystems, admin.None{}))

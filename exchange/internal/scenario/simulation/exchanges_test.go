@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // These are the hours for which a legal basis lasts. Time passes in threes, so none ends during an action.
@@ -21,7 +22,7 @@ const (
 
 func (s *simulation) question(b *basis, r record, clerk string) exchange.Question {
 	q := exchange.Question{Holder: exchange.Dept(r.item.holder), Item: exchange.Item(r.item.name),
-		Subject: r.person.subject(), Purpose: demo.StoryPurpose, Matter: demo.StoryMatter,
+		Subject: r.person.subject(), Purpose: demodata.StoryPurpose, Matter: demo.StoryMatter,
 		Case: exchange.Case(b.number), Operator: exchange.Operator(clerk), Authority: b.id}
 	if r.item.kind == tableItem {
 		q.Subject = exchange.Subject{Kind: exchange.Area, ID: area}

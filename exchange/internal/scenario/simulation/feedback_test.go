@@ -12,7 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/citizen/complaint"
 )
 
 // This file has what people tell the service centre: complaints, ratings and requests for disclosure.
@@ -120,11 +120,11 @@ func (s *simulation) complainOfCentre(st step, text, answer string) {
 	if p := officer.post(address, url.Values{"upheld": {"no"}, "text": {"unfounded"}}); p.status == http.StatusOK {
 		s.violate(entitled, "the centre has answered a complaint about itself", p)
 	}
-	forged := must(node.AnswerComplaint(s.keysOf(centre, ""), id, false, "unfounded"))
+	forged := must(complaint.SignAnswer(s.keysOf(centre, ""), id, false, "unfounded"))
 	if _, err := call(s.town, centre, admin.SubmitComplaintAnswer, forged); err == nil {
 		s.violate(entitled, "the centre has signed for the sharing authority", id)
 	}
-	signed := must(node.AnswerComplaint(s.keysOf("authority", ""), id, true, answer))
+	signed := must(complaint.SignAnswer(s.keysOf("authority", ""), id, true, answer))
 	must(call(s.town, centre, admin.SubmitComplaintAnswer, signed))
 }
 

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/policy/rule"
 )
 
@@ -93,5 +93,5 @@ func (s *simulation) grantJointUses() {
 }
 
 func (s *simulation) grantUse(u use) {
-	s.jointGrants[u] = s.share(u.item, u.dept, demo.StoryPurpose, u.item.fields())
+	s.jointGrants[u] = s.share(u.item, u.dept, demodata.StoryPurpose, u.item.fields())
 }

@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/matches"
 )
 
@@ -49,7 +50,7 @@ func (d systemDesk) prepare(roll string, attempts int) (ids []string) {
 	life := oneOf(d.rand, shortLife, longLife, longLife)
 	duty.expires = d.hour + life
 	form := matches.Form{Holder: exchange.Dept(duty.item.holder), Item: exchange.Item(duty.item.name),
-		Purpose: demo.StoryPurpose, Matter: demo.StoryMatter, Case: exchange.Case(duty.number),
+		Purpose: demodata.StoryPurpose, Matter: demo.StoryMatter, Case: exchange.Case(duty.number),
 		Operator: exchange.Operator(d.x.clerk), Supervisor: supervisor,
 		NotAfter: d.Now().Add(time.Duration(life) * time.Hour),
 		Statutes: []exchange.Statute{{Act: "政务数据共享条例", Article: "第二十四条", Duty: "资格核定"}}}
@@ -125,8 +126,9 @@ func (d consoleDesk) prepare(roll string, attempts int) (ids []string) {
 	address := list.first(`href="(/console/matches/new/\w+/` + d.x.duty.item.fileName() + `)"`)
 	form := clerk.get(address).ok().form()
 	form.Del("file")
-	for name, text := range map[string]string{"matter": string(demo.StoryMatter), "purpose": string(demo.StoryPurpose),
-		"case": d.x.duty.number, "statutes": "政务数据共享条例 第二十四条", "duty": "资格核定", "supervisor": supervisor} {
+	for name, text := range map[string]string{"matter": string(demo.StoryMatter),
+		"purpose": string(demodata.StoryPurpose),
+		"case":    d.x.duty.number, "statutes": "政务数据共享条例 第二十四条", "duty": "资格核定", "supervisor": supervisor} {
 		form.Set(name, text)
 	}
 	for range attempts {

@@ -13,7 +13,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 )
 
 // ownFiles returns a department's configuration, catalogue and rules, and the signed files if withSigned is set.
@@ -90,7 +90,7 @@ func (s *simulation) changeClerk(st step) (try, end func()) {
 	check(s.publishRoster(requester, bothAdministrators()))
 	s.entryChanged(name)
 	try = func() {
-		next, err := node.NextRoster(gm.Emmansun(), s.config(requester), s.standing(requester), s.Now(),
+		next, err := host.NextRoster(gm.Emmansun(), s.config(requester), s.standing(requester), s.Now(),
 			s.Now().AddDate(0, 6, 0))
 		if err == nil { // otherwise the tickets are older than a suspension
 			s.requireUnsigned(requester, &next.Signing)
@@ -117,7 +117,8 @@ func (s *simulation) narrowSupply(st step) (try, end func()) {
 			a.Outcome != exchange.Refused {
 			s.violate(revoked, "a withdrawn item is answered", a)
 		}
-		changes := must(node.Signings(gm.Emmansun(), exchange.Dept(holder), s.config(holder).Rules, s.standing(holder),
+		changes := must(governance.Signings(gm.Emmansun(), exchange.Dept(holder), s.config(holder).Rules,
+			s.standing(holder),
 			s.Now(), s.Now().AddDate(0, 6, 0)))
 		s.requireUnsigned(holder, &changes[0])
 	}

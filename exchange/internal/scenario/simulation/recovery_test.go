@@ -15,7 +15,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/maintain"
 )
 
 type backup struct {
@@ -154,7 +154,8 @@ func (s *simulation) restoreStopped(dept string) {
 		check(os.RemoveAll(dir))
 	}
 	writeFile(s.site(dept).Config, saved.config)
-	must(node.Restore(s.ctx, node.RestoreRequest{Config: s.site(dept).Config, From: bytes.NewReader(saved.file)},
+	must(maintain.Restore(s.ctx, maintain.RestoreRequest{Config: s.site(dept).Config,
+		From: bytes.NewReader(saved.file)},
 		s.Options(exchange.Dept(dept))))
 	s.resume(dept, saved.step)
 }
@@ -173,7 +174,7 @@ func (s *simulation) revertToSnapshot(dept string) {
 		writeFile(filepath.Join(s.Dir, dept+".snapshot", name), must(os.ReadFile(filepath.Join(s.Dir, dept, name))))
 	}
 	s.copyDisk(dept+".snapshot", dept)
-	must(node.Rejoin(s.config(dept)))
+	must(maintain.Rejoin(s.config(dept)))
 	s.resume(dept, s.snapshots[dept])
 }
 

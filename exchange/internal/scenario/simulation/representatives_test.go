@@ -11,7 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/maintain"
 )
 
 // drawPair returns a minor with their parent, unless the slip has other people.
@@ -229,7 +229,7 @@ func (s *simulation) liftBlock(st step) {
 
 // checkStoppedRegister requires that paper waits for a register that has blocks, and that the cause can be found.
 func (s *simulation) checkStoppedRegister(st step, dept string) {
-	if len(s.findings(dept, node.ReasonRegisterDown)) == 0 {
+	if len(s.findings(dept, maintain.ReasonRegisterDown)) == 0 {
 		s.violate(local, "doctor does not name a stopped register", dept)
 	}
 	blocked := filter(s.blocks, func(b *block) bool { return b.register == dept })[0]

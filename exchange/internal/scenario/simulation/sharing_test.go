@@ -14,7 +14,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 // sharingActions change what a department may get. Most use the items of the joint cases, and put back what they found.
@@ -92,7 +92,7 @@ func (s *simulation) applyInConsole(u use) string {
 	b := s.officer(u.dept, string(exchange.OwnerAdmin)).logIn()
 	address := "/console/catalogue/" + u.item.holder + "/" + u.item.name + "/apply"
 	form := b.get(address).ok().form()
-	maps.Copy(form, url.Values{"view": u.item.views(u.item.fields(), ":"), "purpose": {string(demo.StoryPurpose)},
+	maps.Copy(form, url.Values{"view": u.item.views(u.item.fields(), ":"), "purpose": {string(demodata.StoryPurpose)},
 		"scenario": {"资格核定"}, "basis": {"政务数据共享条例 第二十条"}, "document": {"1"}})
 	result, done := b.collect(b.post(address, form))
 	if !done {
@@ -148,7 +148,7 @@ func (s *simulation) writeRuleInConsole(st step) {
 	p.requireClosed(revoked, "the rule is deleted")
 	s.submitAs(holder, exchange.OwnerAdmin, "/console/rules/new?item="+p.item.name, url.Values{"step": {"sign"},
 		"dept-0": {p.dept}, "matters-0": {string(p.form.Matter)}, "roles-0": {handler},
-		"purposes": {string(demo.StoryPurpose)}, "field-value": {"value"}, "per_case": {""}})
+		"purposes": {string(demodata.StoryPurpose)}, "field-value": {"value"}, "per_case": {""}})
 	p.requireDenied(twoSign, "one administrator has signed the new rule")
 	s.submitAs(holder, exchange.SecurityAdmin, changePage("rules"), url.Values{"step": {"sign"}})
 	p.requireOpen()

@@ -14,7 +14,8 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/editing/inherit"
+	"xinqiao/exchange/internal/node/maintain"
 )
 
 // reorganise has one holder offer a new item, which the authority then moves to the other. The consent for the old
@@ -43,7 +44,7 @@ func (s *simulation) reorganise(st step) {
 		!strings.Contains(err.Error(), "has moved to "+moved.holder) {
 		s.violate(revoked, "the requester is not sent to the successor", err)
 	}
-	if !slices.Contains(s.findings(moved.holder, node.ReasonSuccession), "publish the item "+moved.name) {
+	if !slices.Contains(s.findings(moved.holder, maintain.ReasonSuccession), "publish the item "+moved.name) {
 		s.violate(local, "doctor does not name the successor's task", moved)
 	}
 
@@ -55,7 +56,7 @@ func (s *simulation) reorganise(st step) {
 		s.violate(entitled, "a consent has moved with its item", a)
 	}
 	s.readLicence(st, moved).doubtful = true // the model does not repair this item after a loss of data
-	for _, task := range s.findings(moved.holder, node.ReasonSuccession) {
+	for _, task := range s.findings(moved.holder, maintain.ReasonSuccession) {
 		if strings.Contains(task+" ", moved.name+" ") {
 			s.violate(local, "doctor names a task that is done", task)
 		}
@@ -100,7 +101,7 @@ func (s *simulation) inherit(it item) {
 	must(call(s.town, it.holder, admin.PublishCatalogue, admin.None{}))
 	standing := must(call(s.town, it.holder, admin.Standing, admin.StandingQuery{Estates: true}))
 	requests := s.t.TempDir()
-	paths := must(node.DraftInheritance(cfg, standing, requests, s.Now()))
+	paths := must(inherit.Draft(cfg, standing, requests, s.Now()))
 	_, drafts, err := governance.ReadCatalogue(cfg.Catalogue, cfg.Department)
 	check(err)
 	if !slices.ContainsFunc(drafts, func(c exchange.CatalogueItem) bool { return string(c.Item) == it.name }) {

@@ -8,10 +8,11 @@ import (
 	"slices"
 	"strings"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/supply/source/attachment"
 	"xinqiao/exchange/testkit/wait"
 )
 
@@ -188,7 +189,7 @@ func (s *simulation) sendScan(v *value) string {
 	if s.nextWay("send a scan", 2) == 0 {
 		return must(s.system(v.item.holder).SendFile(s.ctx, form.Subject, form.Item, scan, scan.Size()))
 	}
-	form.Part = must(node.DescribePart(strings.NewReader(text)))
+	form.Part = must(attachment.Describe(gm.Emmansun(), strings.NewReader(text)))
 	must(call(s.town, v.item.holder, admin.Attach, admin.Attachment{Form: form, Content: scan}))
 	return form.Part.String()
 }

@@ -27,6 +27,8 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/testkit/wait"
 )
@@ -81,7 +83,7 @@ func newTown(t *testing.T) *town {
 
 func (w *town) site(dept string) demo.Site { return w.Site(exchange.Dept(w.active[dept])) }
 
-func (w *town) config(dept string) node.Config { return must(node.Load(w.site(dept).Config)) }
+func (w *town) config(dept string) host.Config { return must(host.Load(w.site(dept).Config)) }
 
 func (w *town) singleHosts() []string {
 	return filter(voters(), func(dept string) bool { return dept != w.paired })
@@ -273,8 +275,8 @@ func (w *town) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // symptoms returns the holds and failures that doctor finds at a department.
 func (w *town) symptoms(dept string) (names []string) {
-	for _, f := range node.Doctor(w.t.Context(), w.site(dept).Config, w.Options(w.site(dept).Dept)) {
-		if f.State == node.FindingFail || f.Reason == node.ReasonRestoreHold {
+	for _, f := range maintain.Doctor(w.t.Context(), w.site(dept).Config, w.Options(w.site(dept).Dept)) {
+		if f.State == maintain.FindingFail || f.Reason == maintain.ReasonRestoreHold {
 			names = append(names, f.Value)
 		}
 	}

@@ -11,18 +11,18 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 )
 
 // CallNode runs an admin operation on the running node.
-func CallNode[In, Out any](ctx context.Context, cfg node.Config, op admin.Operation[In, Out], in In) (Out, error) {
+func CallNode[In, Out any](ctx context.Context, cfg host.Config, op admin.Operation[In, Out], in In) (Out, error) {
 	out, err := op.Call(ctx, admin.NewClient(cfg.Data), in)
 	return out, nodeError(err)
 }
 
 // Download is CallNode for an operation that writes a file to w.
 func Download[In, Out any](
-	ctx context.Context, cfg node.Config, op admin.Download[In, Out], in In, w io.Writer,
+	ctx context.Context, cfg host.Config, op admin.Download[In, Out], in In, w io.Writer,
 ) (Out, error) {
 	out, err := op.Call(ctx, admin.NewClient(cfg.Data), in, w)
 	return out, nodeError(err)
@@ -52,8 +52,8 @@ func nodeError(err error) error {
 }
 
 // LoadNode reads a node's configuration.
-func LoadNode(path string) (node.Config, error) {
-	cfg, err := node.Load(path)
+func LoadNode(path string) (host.Config, error) {
+	cfg, err := host.Load(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		err = Hint(err, "set --config to the node.yaml created by xinqiao init")
@@ -84,9 +84,9 @@ func OptionalNodeFlags(cmd *cobra.Command) {
 func ConfigPath(cmd *cobra.Command) string { return Flag(cmd, "config") }
 
 // LoadConfig reads the file that --config or its default names.
-func LoadConfig(cmd *cobra.Command) (node.Config, error) {
+func LoadConfig(cmd *cobra.Command) (host.Config, error) {
 	if err := RequireConfig(cmd); err != nil {
-		return node.Config{}, err
+		return host.Config{}, err
 	}
 	return LoadNode(ConfigPath(cmd))
 }

@@ -7,12 +7,12 @@ import (
 	"strings"
 	"unicode"
 
-	"xinqiao/policy/authority"
+	"xinqiao/policy"
 )
 
 // Visible returns untrusted text, quoted if it has unprintable characters.
 func Visible[S ~string](text S) string {
-	if !authority.Printable(string(text)) {
+	if !policy.Printable(string(text)) {
 		return strconv.Quote(string(text))
 	}
 	return string(text)

@@ -15,6 +15,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/broker"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/node"
 )
@@ -72,7 +73,7 @@ func Read(name string) (c Parts, err error) {
 	if c.Act.Signed, err = ReadEntry(z.File[second], MaxNote); err != nil {
 		return bad(err.Error())
 	}
-	notes, err := node.NotesOf(c.Act.Signed)
+	notes, err := broker.NotesOf(c.Act.Signed)
 	if err != nil {
 		return bad(err.Error())
 	}
@@ -84,7 +85,7 @@ func Read(name string) (c Parts, err error) {
 		names = append(names, note.Name)
 	}
 	original, added := z.File[len(z.File)-1], z.File[holder+1:len(z.File)-1]
-	if names = append(names, node.AnnotationHolder); len(added) > 0 {
+	if names = append(names, broker.AnnotationHolder); len(added) > 0 {
 		names = append(names, node.ReadableNames(path.Ext(original.Name))...)
 	}
 	if !OnlyCopied(file, z.File, names, info.Size()) {

@@ -14,6 +14,8 @@ import (
 	"xinqiao/exchange/internal/command/internal/systemd"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
 )
 
 // RecoverError says what to do about a recovery that is refused.
@@ -26,7 +28,7 @@ func RecoverError(err error) error {
 		cli.On(governance.ErrLedgerShort, cli.ExitUnverified,
 			"another survivor has a newer log; include its snapshot, and run xinqiao rejoin on this node later"),
 		cli.On(governance.ErrRecovery, cli.ExitUnverified, "contact the sharing authority; nothing was changed"),
-		cli.On(node.ErrRuns, cli.ExitFailed, "stop the node first"))
+		cli.On(maintain.ErrRuns, cli.ExitFailed, "stop the node first"))
 }
 
 // Serve runs the node that a configuration file describes until ctx ends or the node fails.
@@ -36,7 +38,7 @@ func Serve(ctx context.Context, path string) error {
 }
 
 // serve gives the exit code invalid to an error in the configuration file.
-func serve(ctx context.Context, path string, invalid int) (node.Config, error) {
+func serve(ctx context.Context, path string, invalid int) (host.Config, error) {
 	// First: a large configuration leaves garbage, and the runtime would reuse its pages for this and clear them.
 	defer runtime.KeepAlive(TuneCollector())
 	cfg, err := cli.LoadNode(path)
@@ -48,7 +50,7 @@ func serve(ctx context.Context, path string, invalid int) (node.Config, error) {
 		return cfg, cli.Exit(invalid, err)
 	}
 	relaxTimers()
-	options := node.Options{Log: log.With("department", string(cfg.Department)), Crash: Crash(ctx),
+	options := host.Options{Log: log.With("department", string(cfg.Department)), Crash: Crash(ctx),
 		LogDropped: logs.Dropped(ctx)}
 	err = node.Serve(ctx, cfg, options, func(reload func(context.Context)) func() {
 		log.Info("node listens", "web", cfg.Listen.Web, "peer", cfg.Listen.Peer, "raft", cfg.Listen.Raft)
@@ -91,8 +93,8 @@ func newLog(ctx context.Context, level string) (*slog.Logger, error) {
 
 // Stopped is for commands that open a stopped node's files themselves. They
 // print their result; the log adds what went wrong on the way.
-func Stopped(ctx context.Context) node.Options {
-	return node.Options{Log: logs.New(ctx, slog.LevelWarn), Clock: cli.Clock(ctx)}
+func Stopped(ctx context.Context) host.Options {
+	return host.Options{Log: logs.New(ctx, slog.LevelWarn), Clock: cli.Clock(ctx)}
 }
 
 // CrashKey is the context key of the function that Crash returns. Only a program with the build tag testhooks sets it.

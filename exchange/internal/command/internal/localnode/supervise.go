@@ -14,7 +14,8 @@ import (
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/logs"
 	"xinqiao/exchange/internal/command/internal/systemd"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/policy/rule"
 )
 
@@ -36,7 +37,7 @@ type obstacle struct {
 
 // ServeWithKeys is Serve, but waits while the node's keys are unavailable.
 func ServeWithKeys(ctx context.Context, path string) error {
-	keysOnly := func(_ node.Config, err error) *obstacle { return keysObstacle(err) }
+	keysOnly := func(_ host.Config, err error) *obstacle { return keysObstacle(err) }
 	return servePatiently(ctx, path, cli.ExitFailed, keysOnly)
 }
 
@@ -45,7 +46,7 @@ func ServeWithKeys(ctx context.Context, path string) error {
 func Supervised(ctx context.Context, path string) error {
 	err := servePatiently(ctx, path, systemd.ExitConfig, anyObstacle)
 	switch {
-	case node.NeedsRepair(err):
+	case maintain.NeedsRepair(err):
 		return cli.Exit(systemd.ExitData, err)
 	case hasInvalidFile(err):
 		return cli.Exit(systemd.ExitConfig, err)
@@ -62,7 +63,7 @@ func hasInvalidFile(err error) bool {
 		slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) })
 }
 
-func servePatiently(ctx context.Context, path string, invalid int, find func(node.Config, error) *obstacle) error {
+func servePatiently(ctx context.Context, path string, invalid int, find func(host.Config, error) *obstacle) error {
 	wait := systemd.Wait{Log: logs.New(ctx, slog.LevelInfo)}
 	for {
 		cfg, err := serve(ctx, path, invalid)
@@ -84,9 +85,9 @@ func servePatiently(ctx context.Context, path string, invalid int, find func(nod
 	}
 }
 
-func anyObstacle(cfg node.Config, err error) *obstacle {
-	if node.StorageReason(err) == node.ReasonSpace {
-		return diskObstacle(func() (uint64, error) { return node.FreeSpace(cfg) }, time.Now)
+func anyObstacle(cfg host.Config, err error) *obstacle {
+	if maintain.StorageReason(err) == maintain.ReasonSpace {
+		return diskObstacle(func() (uint64, error) { return host.FreeSpace(cfg) }, time.Now)
 	}
 	if found := addressObstacle(err); found != nil {
 		return found

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"xinqiao/crypto/keyring"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 )
 
 func TestObstacles(t *testing.T) {
@@ -33,7 +33,7 @@ func TestObstacles(t *testing.T) {
 		"a full disk":                  {fmt.Errorf("write: %v", syscall.ENOSPC), true, false},
 		"anything else":                {errors.New("invalid rules"), false, false},
 	} {
-		found := anyObstacle(node.Config{}, c.err)
+		found := anyObstacle(host.Config{}, c.err)
 		if (found != nil) != c.waits || found != nil && found.gone() != c.gone {
 			t.Errorf("%s: %+v", name, found)
 		}

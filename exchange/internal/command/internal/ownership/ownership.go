@@ -16,7 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 )
 
 // packagedUser is the service user that the packages create.
@@ -82,11 +82,11 @@ func configOf(cmd *cobra.Command) string {
 // serviceUser returns who runs the node of a configuration file: only the owner of a keyring can use it, and only the
 // node creates its ledger. Nothing shows that for a node that is new, or about to be restored on a new machine.
 func serviceUser(config string) (owner account, known bool) {
-	cfg, err := node.Load(config)
+	cfg, err := host.Load(config)
 	if err != nil {
 		return account{}, false
 	}
-	for _, path := range []string{strings.TrimPrefix(cfg.Keyring, "unix:"), node.LedgerFile(cfg)} {
+	for _, path := range []string{strings.TrimPrefix(cfg.Keyring, "unix:"), host.LedgerFile(cfg)} {
 		if info, err := os.Stat(path); err == nil {
 			return ownerOf(info), true
 		}
@@ -119,7 +119,7 @@ type visitor func(dir *os.Root, name string, info fs.FileInfo) error
 func eachOfRoot(cmd *cobra.Command, config string, owner account, since time.Time, visit visitor) (err error) {
 	dirs := []string{filepath.Dir(config)}
 	var vault fs.FileInfo
-	if cfg, err := node.Load(config); err == nil {
+	if cfg, err := host.Load(config); err == nil {
 		dirs = append(dirs, cfg.Data, cfg.Vault, cfg.Rules)
 		vault, _ = os.Stat(cfg.Vault)
 		if cfg.Runs() { // then only the node writes to the vault

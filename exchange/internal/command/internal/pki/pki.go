@@ -13,15 +13,11 @@ import (
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/joinfile"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 )
 
 // Files of a CA's directory and of a department's.
 const (
-	KeyringFile  = ca.KeyringFile
-	RootFile     = ca.RootFile
-	IssuingFile  = ca.IssuingFile
-	CRLFile      = ca.CRLFile
 	WebCAFile    = "web-ca.pem"
 	WebCAKeyFile = "web-ca.key"
 	SignFile     = "sign.pem"
@@ -81,7 +77,7 @@ func WriteJoinFile(path string, f joinfile.File) error {
 }
 
 // MembersPath returns where a node looks for a governance snapshot.
-func MembersPath(cfg node.Config) string {
+func MembersPath(cfg host.Config) string {
 	return filepath.Join(filepath.Dir(cfg.Genesis), MembersFile)
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 )
 
 // A Change is what an import does to the operators.
@@ -30,7 +30,7 @@ func (c Change) RemovesMany() bool {
 }
 
 // Merge returns the operators after the import of a table. Keys, tags and links to administrators stay.
-func (im Import) Merge(cmd *cobra.Command, data []byte, operators []node.Operator) ([]node.Operator, Change, error) {
+func (im Import) Merge(cmd *cobra.Command, data []byte, operators []host.Operator) ([]host.Operator, Change, error) {
 	var current people
 	for _, o := range operators {
 		p := current.add(Person{ID: o.ID, Name: o.Name, Roles: []exchange.Role{o.Role}, Unit: o.Unit})
@@ -40,7 +40,7 @@ func (im Import) Merge(cmd *cobra.Command, data []byte, operators []node.Operato
 	if err != nil {
 		return nil, Change{}, err
 	}
-	var next []node.Operator
+	var next []host.Operator
 	c := Change{Added: []Person{}, Changed: []Update{}, Removed: []Person{}}
 	for _, old := range current.list {
 		p := listed.byID[old.ID]
@@ -70,8 +70,8 @@ func (im Import) Merge(cmd *cobra.Command, data []byte, operators []node.Operato
 }
 
 // replace returns an entry for each of the person's roles. The first has the ties of all the old entries.
-func (p *Person) replace(old []node.Operator) (entries []node.Operator) {
-	var kept node.Operator
+func (p *Person) replace(old []host.Operator) (entries []host.Operator) {
+	var kept host.Operator
 	var relatives []string
 	for _, o := range old {
 		kept.Key = cmp.Or(kept.Key, o.Key)
@@ -83,7 +83,7 @@ func (p *Person) replace(old []node.Operator) (entries []node.Operator) {
 		}
 	}
 	for _, role := range p.Roles {
-		entries = append(entries, node.Operator{ID: p.ID, Name: p.Name, Role: role, Unit: p.Unit, Key: kept.Key})
+		entries = append(entries, host.Operator{ID: p.ID, Name: p.Name, Role: role, Unit: p.Unit, Key: kept.Key})
 	}
 	entries[0].Self = kept.Self
 	entries[0].Administrator = kept.Administrator

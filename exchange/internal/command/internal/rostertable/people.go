@@ -13,7 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/core/normalize"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/policy"
 )
 
@@ -39,7 +39,7 @@ type Person struct {
 	Roles []exchange.Role   `json:"roles"`
 	Unit  exchange.Unit     `json:"unit,omitempty"`
 
-	entries []node.Operator // in the configuration
+	entries []host.Operator // in the configuration
 	line    int             // in the table
 	left    bool            // the table says that they no longer work here
 }

@@ -12,11 +12,11 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/command/internal/ca"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
-	"xinqiao/exchange/internal/command/internal/pki"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/ledger"
 )
 
@@ -24,7 +24,7 @@ import (
 // ones that the root beside the keyring has certified.
 func OwnKeys(cmd *cobra.Command, keys *keyring.Keyring, s governance.Standing) []gm.PublicKey {
 	root, _ := fileio.ReadCertificate(filepath.Join(filepath.Dir(cli.Flag(cmd, "keyring")),
-		pki.RootFile)) // it is optional
+		ca.RootFile)) // it is optional
 	return append(keys.SignKeys(), governance.AuthorityKeys(root, s.Signed, cli.Now(cmd))...)
 }
 
@@ -96,7 +96,7 @@ func ShowChange(cmd *cobra.Command, changes []ledger.FactChange) error {
 
 // OpenAuthority returns the authority's keyring and its passphrase.
 func OpenAuthority(cmd *cobra.Command) (*keyring.Keyring, []byte, error) {
-	secret, err := (node.Config{PassphraseFile: cli.Flag(cmd, "passphrase-file")}).Passphrase()
+	secret, err := (host.Config{PassphraseFile: cli.Flag(cmd, "passphrase-file")}).Passphrase()
 	if err != nil {
 		return nil, nil, err
 	}

@@ -16,12 +16,12 @@ import (
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/pki"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/policy/rule"
 )
 
 // Fetch returns the node's governance snapshot as the node encoded it.
-func Fetch(ctx context.Context, cfg node.Config, part admin.StandingQuery) ([]byte, error) {
+func Fetch(ctx context.Context, cfg host.Config, part admin.StandingQuery) ([]byte, error) {
 	return cli.CallNode(ctx, cfg, admin.Standing().Raw(), part)
 }
 
@@ -50,9 +50,9 @@ func Department(cmd *cobra.Command, name string) (governance.Standing, governanc
 }
 
 // Permits reads the rules in dir, or the configured ones if dir is empty, and lists what they permit today.
-func Permits(cfg node.Config, dir string, s governance.Standing) (book governance.RuleBook, can []rule.Access,
+func Permits(cfg host.Config, dir string, s governance.Standing) (book governance.RuleBook, can []rule.Access,
 	err error) {
-	if book, err = node.ReadRuleBook(cfg, dir, s); err != nil {
+	if book, err = host.ReadRuleBook(cfg, dir, s); err != nil {
 		return book, nil, err
 	}
 	can, err = rule.Accesses(book.Rules, book.Baseline, time.Now())
@@ -60,7 +60,7 @@ func Permits(cfg node.Config, dir string, s governance.Standing) (book governanc
 }
 
 // LoadWithRules returns the configuration and the newest that is known here of the ledger.
-func LoadWithRules(cmd *cobra.Command) (cfg node.Config, s governance.Standing, err error) {
+func LoadWithRules(cmd *cobra.Command) (cfg host.Config, s governance.Standing, err error) {
 	if cfg, err = cli.LoadConfig(cmd); err == nil {
 		s, err = Rules(cmd, cfg)
 	}
@@ -68,13 +68,13 @@ func LoadWithRules(cmd *cobra.Command) (cfg node.Config, s governance.Standing, 
 }
 
 // Rules returns a verified snapshot with the rules: from --standing, the running node, or else its first files.
-func Rules(cmd *cobra.Command, cfg node.Config) (s governance.Standing, err error) {
+func Rules(cmd *cobra.Command, cfg host.Config) (s governance.Standing, err error) {
 	if Offline(cmd) {
 		s, err = Read(cmd)
 	} else if b, asked := Fetch(cmd.Context(), cfg, admin.StandingQuery{Rules: true, Uses: true}); asked == nil {
 		s, err = governance.ReadStanding(b)
 	} else {
-		if _, err := os.Stat(node.LedgerFile(cfg)); err == nil { // it has run before
+		if _, err := os.Stat(host.LedgerFile(cfg)); err == nil { // it has run before
 			cli.Notef(cmd, "The node does not respond, so this uses the first baseline. Start it, or add --standing.\n")
 		}
 		s, err = initialStanding(cfg)
@@ -88,7 +88,7 @@ func Rules(cmd *cobra.Command, cfg node.Config) (s governance.Standing, err erro
 
 // initialStanding returns what a stopped node knows without its ledger: the genesis file and, if it joined later, the
 // members in its reply.
-func initialStanding(cfg node.Config) (governance.Standing, error) {
+func initialStanding(cfg host.Config) (governance.Standing, error) {
 	s, err := governance.FoundingStanding(cfg.Genesis)
 	if err != nil || s.Member(cfg.Department).Active {
 		return s, err

@@ -14,17 +14,18 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/matches"
 	"xinqiao/policy"
 )
 
 // matchOfficers are the operator and the supervisor of every match. The trial's other officers have no keys.
-var matchOfficers = []node.Operator{
+var matchOfficers = []host.Operator{
 	{ID: "match-op", Role: "case_handler", Key: "match-op.pem"},
 	{ID: "match-boss", Role: policy.Supervisor, Key: "match-boss.pem"},
 }
 
-func (t Trial) officerKey(o node.Operator) string { return t.Path(string(o.ID) + ".key") }
+func (t Trial) officerKey(o host.Operator) string { return t.Path(string(o.ID) + ".key") }
 
 // DraftMatch adds what a match against the item needs to the requester's files.
 func (t Trial) DraftMatch(ctx context.Context, item exchange.Item) error {

@@ -18,7 +18,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 )
 
 const (
@@ -29,13 +29,13 @@ const (
 
 // URL returns the address of a department's API.
 func (t Trial) URL(dept exchange.Dept) (string, error) {
-	cfg, err := node.Load(t.Config(dept))
+	cfg, err := host.Load(t.Config(dept))
 	return "https://" + cfg.Listen.Web, err
 }
 
 // Population returns whose identity numbers the trial accepts.
 func (t Trial) Population() (exchange.Population, error) {
-	cfg, err := node.Load(t.Config(Holder))
+	cfg, err := host.Load(t.Config(Holder))
 	return cfg.Population, err
 }
 
@@ -64,10 +64,10 @@ func (t Trial) SetPopulation(ctx context.Context, p exchange.Population) error {
 func (t Trial) Start(ctx context.Context, exe string) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
-	for _, host := range t.Hosts() {
-		_, err := node.Load(t.Config(host))
-		if err == nil && !t.runs(ctx, host) {
-			err = t.startNode(exe, host, fail)
+	for _, name := range t.Hosts() {
+		_, err := host.Load(t.Config(name))
+		if err == nil && !t.runs(ctx, name) {
+			err = t.startNode(exe, name, fail)
 		}
 		if err != nil {
 			return err
@@ -90,7 +90,7 @@ func (t Trial) Start(ctx context.Context, exe string) error {
 
 // leaveUpgradeMode does the sharing authority's step of an upgrade, if the trial's ledger lacks a required feature.
 func (t Trial) leaveUpgradeMode(ctx context.Context) error {
-	cfg, err := node.Load(t.Config(Requester))
+	cfg, err := host.Load(t.Config(Requester))
 	if err != nil {
 		return err
 	}
@@ -126,10 +126,10 @@ func (t Trial) startNode(exe string, dept exchange.Dept, exited func(error)) err
 }
 
 // runs reports whether a host's process is alive. It waits while that has no socket, as during a change of roles.
-func (t Trial) runs(ctx context.Context, host exchange.Dept) (runs bool) {
-	cfg, err := node.Load(t.Config(host))
+func (t Trial) runs(ctx context.Context, name exchange.Dept) (runs bool) {
+	cfg, err := host.Load(t.Config(name))
 	return err == nil && (poll(ctx, stopWithin, func(context.Context) error {
-		if runs = cfg.Runs(); !runs && locked(t.Path(string(host), "node.log")) {
+		if runs = cfg.Runs(); !runs && locked(t.Path(string(name), "node.log")) {
 			return os.ErrNotExist
 		}
 		return nil
@@ -137,8 +137,8 @@ func (t Trial) runs(ctx context.Context, host exchange.Dept) (runs bool) {
 }
 
 // PID returns the process of a running host.
-func (t Trial) PID(host exchange.Dept) (int, error) {
-	cfg, err := node.Load(t.Config(host))
+func (t Trial) PID(name exchange.Dept) (int, error) {
+	cfg, err := host.Load(t.Config(name))
 	if err != nil {
 		return 0, err
 	}
@@ -180,7 +180,7 @@ func (t Trial) Sync(ctx context.Context, more ...exchange.Dept) error {
 	}
 	var target uint64
 	for _, dept := range slices.Concat([]exchange.Dept{holder, Requester}, more, []exchange.Dept{holder}) {
-		cfg, err := node.Load(t.Config(dept))
+		cfg, err := host.Load(t.Config(dept))
 		if err != nil {
 			return err
 		}
@@ -207,7 +207,7 @@ func (t Trial) Sync(ctx context.Context, more ...exchange.Dept) error {
 func (t Trial) Stop(ctx context.Context) error {
 	var errs []error
 	for _, dept := range t.Hosts() {
-		cfg, err := node.Load(t.Config(dept))
+		cfg, err := host.Load(t.Config(dept))
 		if err == nil && t.runs(ctx, dept) {
 			err = stopProcess(ctx, filepath.Join(cfg.Data, admin.SocketName))
 		}

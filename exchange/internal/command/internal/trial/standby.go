@@ -10,7 +10,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/node/standby"
 	"xinqiao/exchange/testkit/loopback"
 )
 
@@ -40,12 +41,12 @@ func (t Trial) AddStandby(ctx context.Context, exe string) error {
 		return err
 	}
 	defer ports.Close()
-	at := node.Listen{Raft: ports.Addrs[0], Peer: ports.Addrs[1], Web: ports.Addrs[2], Portal: ports.Addrs[3]}
+	at := host.Listen{Raft: ports.Addrs[0], Peer: ports.Addrs[1], Web: ports.Addrs[2], Portal: ports.Addrs[3]}
 	if err := t.Order(ctx, "member", "set", string(Holder),
 		"--standby-raft", at.Raft, "--standby-peer", at.Peer); err != nil {
 		return err
 	}
-	if _, err := node.SeedStandby(t.Config(Holder), t.Path(string(SecondHost)), at, node.Listen{}); err != nil {
+	if _, err := standby.Seed(t.Config(Holder), t.Path(string(SecondHost)), host.Local{Listen: at}); err != nil {
 		return err
 	}
 	// Exports are not replicated, so the hosts share one directory.
@@ -79,7 +80,7 @@ func (t Trial) ActiveHolder(ctx context.Context) (active exchange.Dept, err erro
 
 // paired returns nil if one of the holder's hosts is ready and the other would take over.
 func (t Trial) paired(ctx context.Context) error {
-	cfg, err := node.Load(t.Config(Holder))
+	cfg, err := host.Load(t.Config(Holder))
 	if err != nil {
 		return err
 	}

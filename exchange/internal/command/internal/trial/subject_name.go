@@ -9,14 +9,14 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/normalize"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/supply/source"
 	"xinqiao/exchange/internal/supply/table"
 )
 
 // SubjectName reads a subject's name from the holder's own file, as the holder's clerk could, so that no access is
 // recorded. The name is empty if the file has none for the subject.
-func SubjectName(holder node.Config, item exchange.CatalogueItem, subject exchange.Subject) (string, error) {
+func SubjectName(holder host.Config, item exchange.CatalogueItem, subject exchange.Subject) (string, error) {
 	for _, s := range holder.Sources {
 		if s.Tables == nil || s.Tables.Items[item.Item].File == "" {
 			continue

@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -121,11 +122,11 @@ func (c cityData) purposesOf(item int) (purposes []exchange.Purpose) {
 		purposes = append(purposes, cityPurpose(m))
 	}
 	slices.Sort(purposes)
-	return slices.Compact(append(purposes, demo.StoryPurpose))
+	return slices.Compact(append(purposes, demodata.StoryPurpose))
 }
 
 func (c cityData) item(i int) exchange.CatalogueItem {
-	item := demo.Catalogue(holder)[0]
+	item := demodata.Catalogue(holder)[0]
 	conditions := *item.Conditions
 	conditions.Purposes = c.purposesOf(i)
 	item.Conditions = &conditions
@@ -233,7 +234,7 @@ func (c cityData) writeFiles(b *testing.B, site demo.Site) []exchange.CatalogueI
 		name := filepath.Join(append([]string{dir}, path...)...)
 		check(b, cmp.Or(os.MkdirAll(filepath.Dir(name), 0o700), os.WriteFile(name, []byte(text), 0o600)))
 	}
-	items := demo.Catalogue(site.Dept)
+	items := demodata.Catalogue(site.Dept)
 	for i := range cityItems {
 		if c.holderOf(i) == site.Dept {
 			items = append(items, c.item(i))

@@ -18,8 +18,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/demo"
-	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/ledger"
 	"xinqiao/ledger/merkle"
 	"xinqiao/ledger/store"
@@ -40,7 +40,9 @@ const (
 )
 
 // cityVoters excludes both parties, whose exchanges would stop with their own node.
-func cityVoters() []exchange.Dept { return []exchange.Dept{demo.Gongan, demo.Renshe, demo.Shuiwu} }
+func cityVoters() []exchange.Dept {
+	return []exchange.Dept{demodata.Gongan, demodata.Renshe, demodata.Shuiwu}
+}
 
 // BenchmarkLeaderChange runs the reference city's members as processes under a steady load. It kills the leader and
 // restarts it, then does the same with several clean stops. It fails if an exchange does not finish, a node ends or
@@ -122,7 +124,7 @@ func (r *leaderRun) startCity(b *testing.B) {
 func (r *leaderRun) copyLedger(b *testing.B, from, to exchange.Dept) {
 	cfg, err := r.config(to)
 	check(b, err)
-	_, err = node.Rejoin(cfg)
+	_, err = maintain.Rejoin(cfg)
 	check(b, err)
 	check(b, exec.Command("cp", r.ledgerFile(from), r.ledgerFile(to)).Run())
 	s, err := store.Open(r.ledgerFile(to), store.Options{Origin: r.Origin})

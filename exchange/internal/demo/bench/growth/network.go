@@ -14,15 +14,17 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/ledger"
 )
 
 // The roles. All three are Raft voters, so any two can append.
 const (
-	holder    = demo.Minzheng
-	requester = demo.Zhujian
-	bystander = demo.Gongan
+	holder    = demodata.Minzheng
+	requester = demodata.Zhujian
+	bystander = demodata.Gongan
 )
 
 // stepTimeout bounds a step whose duration does not depend on the history.
@@ -41,7 +43,7 @@ type network struct {
 
 // newNetwork bootstraps a network whose holder has records for the given number of real exchanges.
 func newNetwork(dir, program string, exchanges int, shift time.Duration) (*network, error) {
-	return newNetworkOf(dir, program, exchanges, shift, len(demo.Departments()))
+	return newNetworkOf(dir, program, exchanges, shift, len(demodata.Departments()))
 }
 
 // newNetworkOf is newNetwork with more members. The demo's six are the witnesses.
@@ -56,7 +58,7 @@ func newNetworkOf(dir, program string, exchanges int, shift time.Duration, membe
 		subjects = append(subjects, form.Subject)
 	}
 	files, err := demo.SetupCity(dir, "auto", time.Now().Add(shift), people.Only(subjects...), members,
-		len(demo.Departments()))
+		len(demodata.Departments()))
 	if err != nil {
 		return nil, err
 	}
@@ -69,13 +71,13 @@ func newNetworkOf(dir, program string, exchanges int, shift time.Duration, membe
 	transport := &http.Transport{DisableCompression: true,
 		TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: roots}}
 	return &network{Cluster: cluster, people: people, http: &http.Client{Transport: transport}, shift: shift,
-		depts: []exchange.Dept{bystander, holder, requester, demo.Renshe}}, nil
+		depts: []exchange.Dept{bystander, holder, requester, demodata.Renshe}}, nil
 }
 
 func (n *network) now() time.Time { return time.Now().Add(n.shift) }
 
-func (n *network) config(dept exchange.Dept) (node.Config, error) {
-	return node.Load(n.Site(dept).Config)
+func (n *network) config(dept exchange.Dept) (host.Config, error) {
+	return host.Load(n.Site(dept).Config)
 }
 
 // run starts nodes in this process, calls fn when they are ready, and stops them.
@@ -88,7 +90,7 @@ func (n *network) run(ctx context.Context, fn func() error) (err error) {
 		if err != nil {
 			return err
 		}
-		started, err := node.Start(starting, cfg, node.Options{Clock: n.now, Log: slog.New(slog.DiscardHandler)})
+		started, err := node.Start(starting, cfg, host.Options{Clock: n.now, Log: slog.New(slog.DiscardHandler)})
 		if err != nil {
 			return fmt.Errorf("start %s: %w", dept, err)
 		}

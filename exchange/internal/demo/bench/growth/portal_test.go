@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/ledger"
 )
 
@@ -158,7 +158,7 @@ func BenchmarkPortalLoad(b *testing.B) {
 }
 
 func allMembers() []exchange.Dept {
-	return []exchange.Dept{bystander, holder, requester, demo.Renshe, demo.Shuiwu, demo.Weijian}
+	return []exchange.Dept{bystander, holder, requester, demodata.Renshe, demodata.Shuiwu, demodata.Weijian}
 }
 
 func (n *network) logIn(ctx context.Context, person exchange.Subject) (token string, err error) {

@@ -20,6 +20,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 )
 
 var (
@@ -76,14 +77,14 @@ func BenchmarkTakeover(b *testing.B) {
 	n, exchanges := openPairedHistory(b, cmp.Or(*takeoverDir, b.TempDir()), buildProgram(b))
 	defer n.Stop()
 	active, standby := holder, secondHost(holder)
-	all := []exchange.Dept{bystander, requester, demo.Renshe, active, standby}
+	all := []exchange.Dept{bystander, requester, demodata.Renshe, active, standby}
 	n.startProcesses(b, all...)
 	n.awaitPaired(b, active, true)
 	n.awaitPaired(b, standby, true)
 	if value, _ := n.Metric(b.Context(), standby, "xinqiao_standby_active"); value == "1" {
 		active, standby = standby, active
 	}
-	n.awaitIndexes(b, bystander, requester, demo.Renshe, active)
+	n.awaitIndexes(b, bystander, requester, demodata.Renshe, active)
 	var pauses, searches, pairings []time.Duration
 	for b.Loop() {
 		q := n.newRequest(b)

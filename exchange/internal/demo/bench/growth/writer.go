@@ -16,7 +16,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
 	"xinqiao/ledger/store"
@@ -24,7 +24,7 @@ import (
 
 // cosigners returns a quorum of the members in order of name.
 func cosigners() []exchange.Dept {
-	return []exchange.Dept{demo.Renshe, demo.Shuiwu, demo.Weijian, requester}
+	return []exchange.Dept{demodata.Renshe, demodata.Shuiwu, demodata.Weijian, requester}
 }
 
 // mirror writes one ledger to the stores of several nodes. It leaves their positions in the Raft log unchanged, so

@@ -98,8 +98,8 @@ func (c contract) names(column string) bool {
 }
 
 // yaml returns the item's keys that have the terms.
-func (c contract) yaml() (keys mapping) {
-	byColumn := map[string]mapping{}
+func (c contract) yaml() (keys fileedit.Mapping) {
+	byColumn := map[string]fileedit.Mapping{}
 	for _, t := range c {
 		if isShare(t.Setting) {
 			keys = append(keys, pair(string(t.Setting), fileedit.Encoded(t.Values[0])))
@@ -111,7 +111,7 @@ func (c contract) yaml() (keys mapping) {
 	}
 	settings := byColumn[""]
 	delete(byColumn, "")
-	var columns mapping
+	var columns fileedit.Mapping
 	for _, name := range slices.Sorted(maps.Keys(byColumn)) {
 		columns = append(columns, pair(name, byColumn[name]))
 	}

@@ -160,7 +160,7 @@ func exportsDirectory(r Request) (at location, dir string) {
 	if old := r.oldLocation(); old.kind == at.kind && !sameFile(dir, filepath.Dir(r.File)) {
 		return old, r.Config.Sources[old.source].Tables.Dir
 	} else if at.source == "" {
-		at.source, at.settings = unusedSourceName(r.Config.Sources, "exports"), mapping{pair("dir", "exports")}
+		at.source, at.settings = unusedSourceName(r.Config.Sources, "exports"), fileedit.Mapping{pair("dir", "exports")}
 		dir = filepath.Join(filepath.Dir(r.ConfigPath), "exports")
 	}
 	return at, dir
@@ -172,16 +172,16 @@ func (x *exportOrigin) files() []fileedit.File { return x.missing }
 
 func (x *exportOrigin) nameOf(_ *draft, c *column) string { return normalize.Trim(c.name) }
 
-func (x *exportOrigin) mapping(d *draft) mapping {
-	var columns mapping
+func (x *exportOrigin) mapping(d *draft) fileedit.Mapping {
+	var columns fileedit.Mapping
 	for _, f := range d.fields {
 		columns = append(columns, pair(string(f.Name), f.column.name))
 	}
-	m := mapping{pair("file", filepath.Base(x.data.Path))}.With("sheet", x.options.Sheet).
+	m := fileedit.Mapping{pair("file", filepath.Base(x.data.Path))}.With("sheet", x.options.Sheet).
 		With("encoding", x.options.Encoding)
-	return slices.Concat(m, mapping{pair("subject", d.subject.name)},
+	return slices.Concat(m, fileedit.Mapping{pair("subject", d.subject.name)},
 		d.settings(func(c *column) string { return c.name }),
-		mapping{pair("fields", columns)})
+		fileedit.Mapping{pair("fields", columns)})
 }
 
 func (x *exportOrigin) check(ctx context.Context, d *draft, c department.Config) (quality.Report, error) {

@@ -8,7 +8,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/policy"
-	"xinqiao/policy/authority"
 )
 
 // Question is something that Add may need to know. The word in backquotes in Help names the flag's value.
@@ -152,7 +151,7 @@ func (v *interview) resolve(label, help, answer string, accept func(string) erro
 func (v *interview) text(flag string) (text string) {
 	v.ask(flag, "", func(answer string) error {
 		text = answer
-		if !authority.Printable(answer) {
+		if !policy.Printable(answer) {
 			return exchange.Errorf("write one line of printable text")
 		}
 		return nil

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/node/editing/fileedit"
 	"xinqiao/exchange/internal/supply/reading"
 )
 
@@ -150,7 +151,7 @@ func (d *draft) namesUnchecked() bool {
 }
 
 // otherNames returns the value of a match's key other_names.
-func (d *draft) otherNames() (m mapping) {
+func (d *draft) otherNames() (m fileedit.Mapping) {
 	for i, subject := range d.otherSubjects {
 		if d.Match && i+1 < len(d.names) {
 			m = append(m, pair(d.origin.nameOf(d, subject), d.origin.nameOf(d, d.names[i+1])))

@@ -12,8 +12,6 @@ import (
 	"xinqiao/exchange/internal/supply/source/quality"
 )
 
-type mapping = fileedit.Mapping
-
 func pair(key string, value any) fileedit.Pair { return fileedit.Pair{Key: key, Value: value} }
 
 // origin is an export, a database query or a service.
@@ -23,7 +21,7 @@ type origin interface {
 	// location says where the item's mapping belongs in the configuration.
 	location() location
 	// mapping returns the keys that select the columns.
-	mapping(d *draft) mapping
+	mapping(d *draft) fileedit.Mapping
 	// nameOf returns the name by which the mapping knows a column.
 	nameOf(d *draft, c *column) string
 	// files returns the files to create beside the drafts.
@@ -35,15 +33,15 @@ type origin interface {
 // location is the path sources.SOURCE.KIND.LIST in the configuration.
 type location struct {
 	source, kind, list string
-	settings           mapping // of a source that has to be created; otherwise nil
+	settings           fileedit.Mapping // of a source that has to be created; otherwise nil
 }
 
 // insertMapping adds the item to the text of the node's configuration.
 func (d *draft) insertMapping(config []byte) (_ []byte, err error) {
-	item := append(mapping{pair("about", string(d.about()))}, d.origin.mapping(d)...)
-	var coded mapping
+	item := append(fileedit.Mapping{pair("about", string(d.about()))}, d.origin.mapping(d)...)
+	var coded fileedit.Mapping
 	for _, f := range d.fields {
-		var codes mapping
+		var codes fileedit.Mapping
 		for _, code := range slices.Sorted(maps.Keys(f.codes)) {
 			codes = append(codes, pair(code, f.codes[code]))
 		}
@@ -71,8 +69,9 @@ func (d *draft) insertMapping(config []byte) (_ []byte, err error) {
 	if at.settings == nil {
 		return fileedit.Insert(config, []string{"sources", at.source, at.kind, at.list, string(d.Item)}, item)
 	}
-	settings := slices.Concat(at.settings, mapping{pair(at.list, mapping{pair(string(d.Item), item)})})
-	return fileedit.Insert(config, []string{"sources", at.source}, mapping{pair(at.kind, settings)})
+	settings := slices.Concat(at.settings, fileedit.Mapping{pair(at.list,
+		fileedit.Mapping{pair(string(d.Item), item)})})
+	return fileedit.Insert(config, []string{"sources", at.source}, fileedit.Mapping{pair(at.kind, settings)})
 }
 
 func unusedSourceName(sources map[string]department.Config, base string) string {

@@ -106,7 +106,7 @@ func (q *query) locate(r Request) error {
 		path = rel
 	}
 	q.urlFile = r.URLFile
-	q.at.source, q.at.settings = unusedSourceName(r.Config.Sources, "database"), mapping{pair("url_file", path)}
+	q.at.source, q.at.settings = unusedSourceName(r.Config.Sources, "database"), fileedit.Mapping{pair("url_file", path)}
 	return errors.Join(pathErr, baseErr)
 }
 
@@ -121,7 +121,7 @@ func (q *query) nameOf(d *draft, c *column) string {
 
 // mapping uses the user's query as a subquery, so it need not be parsed. The databases push the condition into a
 // simple subquery and use its indexes.
-func (q *query) mapping(d *draft) mapping {
+func (q *query) mapping(d *draft) fileedit.Mapping {
 	names := map[*column]string{} // in the result
 	list := []string{q.identifier(d.subject.name) + " AS " + subjectAlias}
 	add := func(c *column, name string) {
@@ -159,9 +159,9 @@ func (q *query) mapping(d *draft) mapping {
 		_, err := d.column(c.title())
 		return err == nil && (d.declares(c) || c.mentions[d.subject.kind()] || !c.binary)
 	})
-	queries := mapping{pair("sql", lookup+" WHERE "+where), pair("scan", scan)}
+	queries := fileedit.Mapping{pair("sql", lookup+" WHERE "+where), pair("scan", scan)}
 	if d.Match {
-		queries = mapping{pair("scan", scan)}
+		queries = fileedit.Mapping{pair("scan", scan)}
 	}
 	if q.rowSecurity != "" {
 		queries = append(queries, pair("row_security", q.rowSecurity))

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"xinqiao/exchange/internal/node/editing/fileedit"
 	"xinqiao/exchange/internal/supply/source/database"
 )
 
@@ -50,7 +51,7 @@ type writtenQuery struct{ *query }
 
 func (writtenQuery) nameOf(_ *draft, c *column) string { return c.name }
 
-func (writtenQuery) mapping(d *draft) mapping {
-	queries := mapping{}.With("sql", d.written.SQL).With("scan", d.written.Scan)
+func (writtenQuery) mapping(d *draft) fileedit.Mapping {
+	queries := fileedit.Mapping{}.With("sql", d.written.SQL).With("scan", d.written.Scan)
 	return slices.Concat(queries, d.reloads.mapping(), d.settings(func(c *column) string { return c.name }))
 }

@@ -33,8 +33,8 @@ func reloadsOf(q database.Query) reloads {
 	return r
 }
 
-func (r reloads) mapping() mapping {
-	keys := mapping{}.With("state", r.state)
+func (r reloads) mapping() fileedit.Mapping {
+	keys := fileedit.Mapping{}.With("state", r.state)
 	if r.declared != "" {
 		keys = append(keys, pair(strings.ReplaceAll(r.declared, "-", "_"), fileedit.Encoded("true")))
 	}

@@ -24,8 +24,8 @@ import (
 type serviceOrigin struct {
 	name, record string
 	response     []byte
-	request      mapping
-	paging       mapping
+	request      fileedit.Mapping
+	paging       fileedit.Mapping
 	rows         []map[string]string // by path
 }
 
@@ -48,7 +48,7 @@ func (d *draft) readResponse() (_ origin, _ []*column, err error) {
 	if err := s.findRows(d); err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", d.Response, err)
 	}
-	s.request = mapping{pair("path", d.text("path"))}.With("body", strings.Join(d.answers["body"], ","))
+	s.request = fileedit.Mapping{pair("path", d.text("path"))}.With("body", strings.Join(d.answers["body"], ","))
 	found := map[string]bool{}
 	for _, row := range s.rows {
 		for at := range row {
@@ -105,9 +105,9 @@ func (s *serviceOrigin) askPaging(d *draft) {
 	if d.rows == nil && d.params == nil && len(s.rows) < 2 && !d.given("total") {
 		return
 	}
-	s.paging = mapping{pair("never_pages", fileedit.Encoded("true"))}
+	s.paging = fileedit.Mapping{pair("never_pages", fileedit.Encoded("true"))}
 	if total := d.text("total"); total != "none" {
-		s.paging = mapping{pair("paging", mapping{pair("total", total)})}
+		s.paging = fileedit.Mapping{pair("paging", fileedit.Mapping{pair("total", total)})}
 	}
 }
 
@@ -126,8 +126,8 @@ func (s *serviceOrigin) files() []fileedit.File { return nil }
 
 func (s *serviceOrigin) nameOf(_ *draft, c *column) string { return pathOf(c) }
 
-func (s *serviceOrigin) mapping(d *draft) mapping {
-	var fields mapping
+func (s *serviceOrigin) mapping(d *draft) fileedit.Mapping {
+	var fields fileedit.Mapping
 	var optional, ignored []string
 	used := d.subjects()
 	for _, f := range d.fields {
@@ -144,7 +144,7 @@ func (s *serviceOrigin) mapping(d *draft) mapping {
 	}
 	return slices.Concat(s.request, s.paging.With("record", s.record).With("subject", pathOf(d.subject)),
 		d.settings(pathOf),
-		mapping{pair("fields", fields), pair("optional", optional), pair("ignore", ignored)})
+		fileedit.Mapping{pair("fields", fields), pair("optional", optional), pair("ignore", ignored)})
 }
 
 // check maps the saved response. It sends nothing.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/node/editing/fileedit"
 	"xinqiao/exchange/internal/supply/reading"
 )
 
@@ -29,7 +30,7 @@ func (s subjectColumns) declares(c *column) bool {
 }
 
 // settings returns the source's keys for the further columns.
-func (s subjectColumns) settings(name func(*column) string) (m mapping) {
+func (s subjectColumns) settings(name func(*column) string) (m fileedit.Mapping) {
 	for i, columns := range [][]*column{s.otherSubjects, s.notSubjects} {
 		var names []string
 		for _, c := range columns {

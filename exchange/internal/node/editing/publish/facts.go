@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange/internal/node/cluster"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/node/sources"
+	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/rule"
@@ -84,7 +85,7 @@ func ReadInitial(c host.Config) (Initial, error) {
 	if _, _, err := governance.ReadRules(c.Rules); err != nil {
 		return Initial{}, err
 	}
-	standings, err := broker.NoStandings()
+	standings, err := licence.EmptyStatusList()
 	if err != nil {
 		return Initial{}, err
 	}
