@@ -127,12 +127,13 @@ func (b *broker) RegisterDeceased(_ context.Context, _, key string, f exchange.D
 	return authority, b.next()
 }
 
-func (b *broker) Declare(_ context.Context, _, key string, f exchange.EmergencyForm) (exchange.AuthorityInfo, error) {
+func (b *broker) DeclareEmergency(_ context.Context, _, key string, f exchange.EmergencyForm) (exchange.AuthorityInfo,
+	error) {
 	b.note(func() { b.keys, b.urgent = append(b.keys, key), f })
 	return authority, b.next()
 }
 
-func (b *broker) Authority(context.Context, string) (exchange.AuthorityInfo, error) {
+func (b *broker) Status(context.Context, string) (exchange.AuthorityInfo, error) {
 	return authority, b.next()
 }
 
@@ -146,7 +147,8 @@ func (b *broker) ToSign(_ context.Context, _ string, f exchange.ConsentForm) (ex
 	return toSign, b.next()
 }
 
-func (b *broker) TakeBack(_ context.Context, _, _ string, s exchange.OwnSignature) (exchange.AuthorityInfo, error) {
+func (b *broker) WithdrawSigned(_ context.Context, _, _ string, s exchange.OwnSignature) (exchange.AuthorityInfo,
+	error) {
 	b.note(func() { b.own = s })
 	return authority, b.next()
 }

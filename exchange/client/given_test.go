@@ -10,7 +10,7 @@ import (
 	"xinqiao/exchange"
 )
 
-func (b *broker) Given(_ context.Context, _ string, q exchange.GivenSearch) ([]exchange.Given, error) {
+func (b *broker) SearchConsents(_ context.Context, _ string, q exchange.GivenSearch) ([]exchange.Given, error) {
 	b.note(func() { b.looked = q })
 	return given(), b.next()
 }

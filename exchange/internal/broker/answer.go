@@ -30,7 +30,7 @@ func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) (_ 
 	x.withinShare = fair.IsWithinShare(ctx)
 	ctx = x.follow(ctx)
 	defer func() { x.logAnswer(ctx, err) }()
-	defer b.cfg.ObserveAnswer.start(from, b.cfg.Clock)(&err)
+	defer b.cfg.ObserveAnswer.start(from, b.party.Clock)(&err)
 	if err := x.authenticate(ctx); err != nil { // 3. check the signature, audience and expiry
 		return nil, err
 	}
@@ -56,7 +56,7 @@ func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) (_ 
 		}
 		reply, err := x.release(ctx, prepared) // 8. release the response against the ledger's receipt
 		if err == nil {
-			b.cfg.Observe(decision.Allow, prepared.signedAt.Sub(decision.at), b.cfg.Clock().Sub(prepared.signedAt))
+			b.cfg.Observe(decision.Allow, prepared.signedAt.Sub(decision.at), b.party.Clock().Sub(prepared.signedAt))
 		}
 		return reply, err
 	})
@@ -82,5 +82,5 @@ type incoming struct {
 }
 
 func newIncoming(b *Broker, from exchange.Dept, msg []byte) *incoming {
-	return &incoming{Broker: b, from: from, msg: msg, digest: grounds.Digest(b.cfg.Engine, msg)}
+	return &incoming{Broker: b, from: from, msg: msg, digest: grounds.Digest(b.party.Engine, msg)}
 }

@@ -15,7 +15,7 @@ import (
 // authenticate is step 3. It decodes and verifies the request. An invalid request is not an error: the connection has
 // identified a member, so its attempt is recorded as a denial, with x.rejection as the reason.
 func (x *incoming) authenticate(ctx context.Context) error {
-	x.cfg.Crash("holder-after-receive")
+	x.party.Crash("holder-after-receive")
 	// The requester's membership or certificate may be in entries that this node has not verified yet.
 	if unverified, err := party.ReadUnverified(x.msg); err == nil {
 		x.trace.Hide(unverified.Subject) // the requester should have done so, but is not trusted
@@ -41,13 +41,13 @@ func (x *incoming) verifyRequest(ctx context.Context) (req grounds.Request, reje
 		return &exchange.Reason{Code: exchange.DenyBadMessage, Detail: string(code)}
 	}
 	var sender, self grounds.Party
-	err := x.cfg.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+	err := x.party.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		if sender, err = grounds.ReadParty(v, x.from); err == nil {
-			self, err = grounds.ReadParty(v, x.cfg.Self)
+			self, err = grounds.ReadParty(v, x.party.Self)
 		}
 		return err
 	})
-	now := x.cfg.Clock()
+	now := x.party.Clock()
 	if err != nil || !sender.Active(now) { // a membership that cannot be read admits nobody
 		return req, &exchange.Reason{Code: exchange.DenyMember}
 	}
@@ -61,8 +61,8 @@ func (x *incoming) verifyRequest(ctx context.Context) (req grounds.Request, reje
 		return req, malformed(exchange.CodeSuite)
 	case req.Requester != x.from || req.RequesterCert != cert:
 		return req, malformed(exchange.CodeSignature)
-	case req.Holder != x.cfg.Self || !x.party.AcceptsCert(self, req.HolderCert, now) ||
-		req.Origin != x.cfg.Ledger.Origin():
+	case req.Holder != x.party.Self || !x.party.AcceptsCert(self, req.HolderCert, now) ||
+		req.Origin != x.party.Ledger.Origin():
 		return req, malformed(exchange.CodeAudience)
 	case req.ID.IsZero() || req.Tag == (ledger.Tag{}) || req.Epoch != ledger.Epoch(party.FromMillis(req.Issued)):
 		return req, malformed(exchange.CodeField)
@@ -97,7 +97,7 @@ const catchUpWithin = 2 * time.Second
 func (x *incoming) awaitSeen(ctx context.Context, seen uint64) error {
 	ctx, cancel := context.WithTimeout(ctx, catchUpWithin)
 	defer cancel()
-	err := x.cfg.Ledger.AwaitVerified(ctx, seen)
+	err := x.party.Ledger.AwaitVerified(ctx, seen)
 	if errors.Is(err, context.DeadlineExceeded) {
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: opAnswer,
 			Msg:  "the holder's ledger is behind the requester's; nothing was decided",

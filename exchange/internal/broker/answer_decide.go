@@ -28,7 +28,7 @@ type inputs struct {
 
 // decide is step 4. It evaluates the policy. Inputs that cannot be read lead to a denial, unless a retry may succeed.
 func (x *incoming) decide(ctx context.Context) (decision, error) {
-	d := decision{at: x.cfg.Clock()}
+	d := decision{at: x.party.Clock()}
 	if x.rejection != nil {
 		d.Reasons = []exchange.Reason{*x.rejection}
 		if sender, err := x.party.Member(ctx, x.from); err == nil {
@@ -56,7 +56,7 @@ func (x *incoming) decide(ctx context.Context) (decision, error) {
 	case exchange.Is(err, exchange.Unavailable):
 		return d, err
 	case err != nil:
-		x.cfg.Log.Error("request denied: failed to read its decision inputs", "err", err, x.trace.Attr())
+		x.party.Log.Error("request denied: failed to read its decision inputs", "err", err, x.trace.Attr())
 		d.inputs.EncCert, d.Reasons = in.EncCert, []exchange.Reason{{Code: exchange.DenyUndetermined}}
 		return d, nil
 	case verdict.Allow && x.req.Watch: // a subscription releases nothing now; Admit in watch.go expects this error
@@ -86,7 +86,7 @@ func (x *incoming) unlessMoved(ctx context.Context, in inputs, permit policy.Dec
 // readInputs reads the facts from one consistent view of the ledger, and adds this holder's quota counters.
 func (b *Broker) readInputs(ctx context.Context, q grounds.Request) (r inputs, err error) {
 	var rules, restrictions *ledger.Fact
-	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+	err = b.party.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		rules = v.Fact(ledger.FactRules, string(q.Holder))
 		restrictions = v.Fact(ledger.FactRestrictions, string(q.Requester))
 		r.Reading, err = b.party.Reader.Read(v, q)
@@ -101,12 +101,12 @@ func (b *Broker) readInputs(ctx context.Context, q grounds.Request) (r inputs, e
 		return r, err
 	}
 	if own := r.Record.Request; own != nil && own.Certificate != nil { // its terms are part of the proof
-		r.Facts.Own.Proven = r.Facts.Own.Proven && certifiable(q, r.Item, *own.Certificate, b.cfg.Clock())
+		r.Facts.Own.Proven = r.Facts.Own.Proven && certifiable(q, r.Item, *own.Certificate, b.party.Clock())
 		if r.holder, err = b.party.Member(ctx, q.Holder); err != nil {
 			return r, err
 		}
 	}
-	r.Facts.Signing = q.Signing(b.cfg.Engine)
+	r.Facts.Signing = q.Signing(b.party.Engine)
 	if q.Admission != nil { // a match was counted at its admission; the ledger still counts the duty's reads
 		r.Facts = withoutQuotas(r.Facts)
 		return r, nil

@@ -32,7 +32,7 @@ func (x *incoming) fetch(ctx context.Context, d decision) (result, error) {
 	r.load = q.origin.Load
 	r.dataTime, r.suspended = q.dataTime, q.suspended
 	if r.outcome == exchange.Allowed {
-		x.cfg.Crash("holder-after-fetch")
+		x.party.Crash("holder-after-fetch")
 	}
 	return r, err
 }
@@ -86,5 +86,5 @@ func (q *sourceQuery) checkComplete() error {
 // isRequested reports whether this department issued a material about the requested subject and item. The requester
 // checks this too, but by then it would already have somebody else's record.
 func (q *sourceQuery) isRequested(m *material.Material, head material.Head) bool {
-	return head.Item == q.req.Item && head.Issuer == q.cfg.Self && m.About(q.cfg.Engine, q.req.Subject)
+	return head.Item == q.req.Item && head.Issuer == q.party.Self && m.About(q.party.Engine, q.req.Subject)
 }

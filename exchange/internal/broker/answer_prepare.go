@@ -41,7 +41,7 @@ func (x *incoming) prepare(d decision, r result) (p prepared, err error) {
 			return p, err
 		}
 	}
-	p.signedAt = x.cfg.Clock()
+	p.signedAt = x.party.Clock()
 	return p, x.save(p, d, r, tableIndex)
 }
 
@@ -52,7 +52,7 @@ func (x *incoming) buildResponse(entry ledger.ID, d decision, r result) (p prepa
 		return p, err
 	}
 	c := r.content
-	resp := grounds.Response{Suite: gm.Suite, Request: x.digest, Entry: entry, Holder: x.cfg.Self, Requester: x.from,
+	resp := grounds.Response{Suite: gm.Suite, Request: x.digest, Entry: entry, Holder: x.party.Self, Requester: x.from,
 		Outcome: r.outcome, Reasons: r.reasons, Retain: r.retain, AsOf: d.at.UnixMilli(), DataTime: r.dataTime,
 		Presentation: c.record, List: c.list, Admitted: c.admitted}
 	if c.table != nil {
@@ -79,10 +79,10 @@ func (x *incoming) buildResponse(entry ledger.ID, d decision, r result) (p prepa
 // addEntry adds the ledger entry, which every member can read, and its encrypted detail. The entry contains the hashes
 // of the request, the response and the detail, and identifies the subject only by tags (keyed hashes).
 func (x *incoming) addEntry(p *prepared, id ledger.ID, d decision, r result) (err error) {
-	access := ledger.Access{Holder: x.cfg.Self, Requester: x.from, Class: grounds.Unread, Outcome: r.outcome,
+	access := ledger.Access{Holder: x.party.Self, Requester: x.from, Class: grounds.Unread, Outcome: r.outcome,
 		Basis: d.inputs.Basis, Request: x.digest, Epoch: ledger.Epoch(d.at), Corrects: x.staleEntry}
 	if p.Sealed != nil {
-		access.Response, access.Size = x.cfg.Engine.Sum(p.Sealed), ledger.SizeBucket(len(p.Sealed))
+		access.Response, access.Size = x.party.Engine.Sum(p.Sealed), ledger.SizeBucket(len(p.Sealed))
 	}
 	var detail ledger.Body
 	// No field of a rejected request is copied, so its class stays Unread. Its text is arbitrary, and a tag for a
@@ -98,7 +98,7 @@ func (x *incoming) addEntry(p *prepared, id ledger.ID, d decision, r result) (er
 	// An auditor who re-evaluates the decision also needs the versions of the facts that have no slot in the basis.
 	detail.Beside, detail.Emergencies = d.inputs.Beside, d.inputs.Emergencies
 	detail.Load = r.load
-	raw, hash, err := detail.Encode(x.cfg.Engine)
+	raw, hash, err := detail.Encode(x.party.Engine)
 	if err != nil {
 		return err
 	}
@@ -106,7 +106,7 @@ func (x *incoming) addEntry(p *prepared, id ledger.ID, d decision, r result) (er
 	if p.body, err = x.party.SealBody(x.from, d.inputs.EncCert, access.Epoch, id, raw); err != nil {
 		return err
 	}
-	p.entry = ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAccess, ID: id, Author: x.cfg.Self,
+	p.entry = ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAccess, ID: id, Author: x.party.Self,
 		Origin: d.at.UnixMilli(), Access: &access}
 	p.Entry, err = p.entry.Encode()
 	return err
@@ -123,7 +123,7 @@ func (x *incoming) subjectTag(outcome exchange.Outcome) (ledger.Tag, error) {
 // save commits the outbox record with all its effects in one transaction. The entry may still turn out stale, so
 // readers of these records check its status. save returns errStale if another request has used the remaining quota.
 func (x *incoming) save(p prepared, d decision, r result, tableIndex []records.Change) error {
-	x.cfg.Crash("holder-before-outbox")
+	x.party.Crash("holder-before-outbox")
 	changes, unlock, err := x.charge(r.usesQuota, d, p.entry.ID)
 	defer unlock()
 	if err != nil {
@@ -156,6 +156,6 @@ func (x *incoming) save(p prepared, d decision, r result, tableIndex []records.C
 	if err := x.db.Commit(changes...); err != nil {
 		return fmt.Errorf("store the prepared response: %w", err)
 	}
-	x.cfg.Crash("holder-after-outbox")
+	x.party.Crash("holder-after-outbox")
 	return nil
 }

@@ -31,7 +31,7 @@ func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Questio
 	if err := x.sign(ctx); err != nil { // 2. sign and store the request
 		return none, err
 	}
-	defer b.cfg.ObserveAsk.start(q.Holder, b.cfg.Clock)(&err)
+	defer b.cfg.ObserveAsk.start(q.Holder, b.party.Clock)(&err)
 	reply, err := x.send(ctx) // 3 to 8 run at the holder, in Broker.Answer
 	if err != nil {
 		return none, err

@@ -122,7 +122,7 @@ func (a *answerRecord) takeList(b *Broker, holder grounds.Party, l *material.Lis
 		return err
 	}
 	w.Cert = cert
-	verified, err := l.Verify(b.cfg.Engine, key, w, params,
+	verified, err := l.Verify(b.party.Engine, key, w, params,
 		func(p *material.Presentation, w material.Want) (material.Verified, error) {
 			return b.verifyMaterial(holder, p, w)
 		})
@@ -149,19 +149,19 @@ func (b *Broker) verifyMaterial(issuer grounds.Party, p *material.Presentation, 
 		return material.Verified{}, err
 	}
 	w.Cert = head.Cert
-	return p.Verify(b.cfg.Engine, key, w)
+	return p.Verify(b.party.Engine, key, w)
 }
 
 // issuerKey returns the key of the issuer's certificate with a fingerprint, for a material issued at a time.
 func (b *Broker) issuerKey(issuer grounds.Party, name exchange.Dept, cert gm.Digest, issued time.Time) (gm.PublicKey,
 	error) {
 	for i, pair := range issuer.Certs.Pairs() {
-		if b.cfg.Engine.Sum(pair.Sign) != cert {
+		if b.party.Engine.Sum(pair.Sign) != cert {
 			continue
 		}
-		dept, key, err := b.cfg.SigningCert(pair.Sign, b.cfg.Clock())
+		dept, key, err := b.party.SigningCert(pair.Sign, b.party.Clock())
 		if err != nil && i > 0 { // an earlier certificate, which has expired since
-			dept, key, err = b.cfg.SigningCert(pair.Sign, issued)
+			dept, key, err = b.party.SigningCert(pair.Sign, issued)
 		}
 		if err != nil || dept != string(name) {
 			return gm.PublicKey{}, errors.Join(party.ErrCertificate, err)

@@ -63,11 +63,11 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 		return exchange.Answer{}, missing
 	}
 	if a.Answer.Outcome != exchange.Refused {
-		if err := b.cfg.CatchUp(ctx); err != nil {
+		if err := b.party.CatchUp(ctx); err != nil {
 			return exchange.Answer{}, err
 		}
 	}
-	if _, gone, err := b.cfg.Ledger.Erased(a.Author, a.Entry); err != nil {
+	if _, gone, err := b.party.Ledger.Erased(a.Author, a.Entry); err != nil {
 		return exchange.Answer{}, err
 	} else if gone {
 		missing.Err = errAwaitsDeletion
@@ -159,7 +159,7 @@ func checkContent(ctx context.Context, b *Broker, entry ledger.Entry, a answerRe
 	default:
 		out.Licence, out.Rows = validStanding(a.Licence, at), a.publicRows(at)
 	}
-	if !b.cfg.Ledger.Now().Before(party.AddPeriod(party.FromMillis(entry.Origin), a.Retain)) {
+	if !b.party.Ledger.Now().Before(party.AddPeriod(party.FromMillis(entry.Origin), a.Retain)) {
 		return &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeReleaseLate, Op: op,
 			Msg: "the retention period of the response has ended", Hint: "send a new request with a new key"}
 	}
@@ -177,7 +177,7 @@ func sentRequest(p *party.Party, entry ledger.Entry) (grounds.Request, error) {
 // checkStillOffered fails if the holder's catalogue no longer offers the views. A basis does not cover the catalogue.
 func (b *Broker) checkStillOffered(ctx context.Context, q grounds.Request) error {
 	offered := false
-	if err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
+	if err := b.party.Ledger.Read(ctx, func(v *ledger.View) error {
 		item, known := b.party.Reader.Holdings(v, q.Holder).Item(q.Item)
 		offered = known && catalogue.Offers(item, q.Subject.Kind, q.Purpose, q.Views)
 		return nil

@@ -81,7 +81,7 @@ func TestHolderCatchesUpBeforeItReleasesAgain(t *testing.T) {
 		b := w.sites[holder].broker
 		w.ok(second(b.Answer(t.Context(), asker, msg)))
 		w.ok(second(b.Answer(t.Context(), asker, msg)))
-		b.cfg.CatchUp = func(context.Context) error { return &exchange.Error{Kind: exchange.Unavailable} }
+		b.party.CatchUp = func(context.Context) error { return &exchange.Error{Kind: exchange.Unavailable} }
 		for name, err := range map[string]error{
 			"response": second(b.Answer(t.Context(), asker, msg)),
 			"chunk":    second(b.Piece(t.Context(), asker, w.pieceOf(a, part, 1))),

@@ -14,7 +14,7 @@ import (
 // sign is step 2. The signed request is durable before it is sent, so a retry sends the same bytes and the holder
 // recognises them. Only a request that would expire on its way is signed again, with a new ID.
 func (x *outgoing) sign(ctx context.Context) (err error) {
-	if len(x.sent.Request) > 0 && !x.cfg.Clock().Add(grounds.ClockSkew).After(party.FromMillis(x.sent.Expires)) {
+	if len(x.sent.Request) > 0 && !x.party.Clock().Add(grounds.ClockSkew).After(party.FromMillis(x.sent.Expires)) {
 		return nil
 	}
 	if x.sent, err = x.newRequest(ctx, x.question, x.fingerprint); err != nil {
@@ -46,11 +46,12 @@ func (b *Broker) newRequest(ctx context.Context, q exchange.Question, fingerprin
 	if err != nil {
 		return storedRequest{}, err
 	}
-	now := b.cfg.Clock()
+	now := b.party.Clock()
 	r := grounds.Request{
-		Suite: gm.Suite, Origin: b.cfg.Ledger.Origin(), Seen: b.cfg.Ledger.Size(), ID: id, Nonce: party.Nonce(),
-		Requester: b.cfg.Self, RequesterCert: cert, Holder: q.Holder, HolderCert: b.cfg.Engine.Sum(holder.Certs.Sign),
-		Item: q.Item, Subject: q.Subject, SubjectName: q.SubjectName, Views: q.Views, Expect: q.Expect,
+		Suite: gm.Suite, Origin: b.party.Ledger.Origin(), Seen: b.party.Ledger.Size(), ID: id, Nonce: party.Nonce(),
+		Requester: b.party.Self, RequesterCert: cert, Holder: q.Holder,
+		HolderCert: b.party.Engine.Sum(holder.Certs.Sign),
+		Item:       q.Item, Subject: q.Subject, SubjectName: q.SubjectName, Views: q.Views, Expect: q.Expect,
 		Params: q.Params, Purpose: q.Purpose, Matter: q.Matter, Case: grounds.CaseProof{Case: q.Case},
 		Epoch: ledger.Epoch(now), Issued: now.UnixMilli(), Expires: now.Add(party.RequestLife).UnixMilli(),
 	}
@@ -96,7 +97,7 @@ func (b *Broker) attachProofs(ctx context.Context, r *grounds.Request, q exchang
 
 // findHolder returns the holder's membership, if its catalogue offers the item. These mistakes are not recorded.
 func (b *Broker) findHolder(ctx context.Context, q exchange.Question) (grounds.Party, error) {
-	if q.Holder == b.cfg.Self {
+	if q.Holder == b.party.Self {
 		return grounds.Party{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/holder",
 			Op: opAsk, Msg: "the holder is this department itself",
 			Hint: "read your own records from your own systems"}
@@ -105,7 +106,7 @@ func (b *Broker) findHolder(ctx context.Context, q exchange.Question) (grounds.P
 	var item exchange.CatalogueItem
 	itemKnown := false
 	successor := q.Holder
-	err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+	err := b.party.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		if err := b.party.RequireBootstrapped(opAsk, v); err != nil {
 			return err
 		}

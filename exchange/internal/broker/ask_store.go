@@ -13,7 +13,7 @@ import (
 // store is step 11. It commits the answer, encrypted, in one transaction with its detail and obligations, so that the
 // department never has the data without them. The calling system gets the answer with a receipt for its entry.
 func (x *outgoing) store(ctx context.Context, r *recordedReply, answer answerRecord) (none exchange.Answer, _ error) {
-	x.cfg.Crash("requester-before-store")
+	x.party.Crash("requester-before-store")
 	entry := r.entry
 	changes, err := x.obligations(ctx, r.req, entry, answer)
 	if err != nil {
@@ -30,7 +30,7 @@ func (x *outgoing) store(ctx context.Context, r *recordedReply, answer answerRec
 	if err := x.tables.answers.Put(r.req.ID[:], stored, append(changes, r.keepDetail(x.party))...); err != nil {
 		return none, err
 	}
-	x.cfg.Crash("requester-after-store")
+	x.party.Crash("requester-after-store")
 	return x.deliver(r, answer)
 }
 
@@ -38,11 +38,11 @@ func (x *outgoing) store(ctx context.Context, r *recordedReply, answer answerRec
 func (x *outgoing) deliver(r *recordedReply, answer answerRecord) (none exchange.Answer, _ error) {
 	entry := r.entry
 	x.indexDetail(entry.Author, entry.ID, r.detail, x.system)
-	hash, err := x.cfg.Ledger.LeafHash(r.index)
+	hash, err := x.party.Ledger.LeafHash(r.index)
 	if err != nil {
 		return none, err
 	}
-	receipt := ledger.PublicReceipt(x.cfg.Ledger.Origin(), entry.Author, entry.ID, r.index, hash, r.leaf.At())
+	receipt := ledger.PublicReceipt(x.party.Ledger.Origin(), entry.Author, entry.ID, r.index, hash, r.leaf.At())
 	return answer.public(x.sent.ID, receipt), nil
 }
 

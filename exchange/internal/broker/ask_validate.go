@@ -31,11 +31,11 @@ func (x *outgoing) validate(ctx context.Context, key string) (err error) {
 		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/operator", Op: opAsk,
 			Msg: "this name is reserved for people's own requests", Hint: "name the officer who handles the case"}
 	}
-	if x.key, err = requestKey(x.cfg.Keys, x.system, key); err != nil {
+	if x.key, err = requestKey(x.party.Keys, x.system, key); err != nil {
 		return err
 	}
 	q.Signatures = nil // the officers may sign again for a retry
-	x.fingerprint, err = x.cfg.Keys.LocalTag("question", canon.MustMarshal(q))
+	x.fingerprint, err = x.party.Keys.LocalTag("question", canon.MustMarshal(q))
 	return err
 }
 

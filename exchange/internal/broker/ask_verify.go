@@ -29,13 +29,13 @@ type recordedReply struct {
 // verify is step 9. A holder that responds without recording, or records something else, is caught here, while the
 // response is still encrypted.
 func (x *outgoing) verify(ctx context.Context, got reply) (_ *recordedReply, err error) {
-	r := &recordedReply{reply: got, digest: grounds.Digest(x.cfg.Engine, x.sent.Request)}
+	r := &recordedReply{reply: got, digest: grounds.Digest(x.party.Engine, x.sent.Request)}
 	if r.req, err = party.ReadUnverified(x.sent.Request); err != nil {
 		return nil, fmt.Errorf("the request that was sent: %w", err)
 	}
 	within, cancel := context.WithTimeout(ctx, x.cfg.AnswerWithin)
 	defer cancel()
-	r.index, r.leaf, r.entry, err = x.cfg.Ledger.Await(within, x.question.Holder, got.Entry)
+	r.index, r.leaf, r.entry, err = x.party.Ledger.Await(within, x.question.Holder, got.Entry)
 	if errors.Is(err, context.DeadlineExceeded) {
 		return nil, &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeNotRecorded, Op: opAsk,
 			Msg:  "the holder responded, but this node's ledger lacks the entry so far; the response was not decrypted",

@@ -16,7 +16,7 @@ import (
 // and has its own signed request all the same.
 func (b *Broker) Holds(access ledger.Entry) (bool, error) {
 	sealed, known, err := b.party.Bodies.Get(party.BodyKey(access.Author, access.ID))
-	involved := access.Author == b.cfg.Self || access.Access.Requester == b.cfg.Self
+	involved := access.Author == b.party.Self || access.Access.Requester == b.party.Self
 	return len(sealed) > 0 || involved && !known, err
 }
 
@@ -35,7 +35,7 @@ func (b *Broker) Reopen(author exchange.Dept, entry ledger.ID) {
 		d, err = ledger.ReadBody(raw)
 	}
 	if err != nil {
-		b.cfg.Log.Warn("failed to decrypt a stored detail", "entry", entry.String(), "err", err)
+		b.party.Log.Warn("failed to decrypt a stored detail", "entry", entry.String(), "err", err)
 		return
 	}
 	b.indexDetail(author, entry, d, "")
@@ -58,9 +58,9 @@ const ackEvery = 500 * time.Millisecond
 // until ctx ends. What is not appended stays queued.
 func (b *Broker) AcknowledgeLoop(ctx context.Context) {
 	var pace ackPace
-	b.queues.acks.Every(ctx, b.cfg.Log, ackEvery, "acknowledgements wait", func(ctx context.Context) error {
+	b.queues.acks.Every(ctx, b.party.Log, ackEvery, "acknowledgements wait", func(ctx context.Context) error {
 		waiting, err := b.queues.acks.Len()
-		if err != nil || !pace.allow(b.cfg.Clock(), waiting) {
+		if err != nil || !pace.allow(b.party.Clock(), waiting) {
 			return err
 		}
 		return b.acknowledge(ctx)
@@ -74,14 +74,14 @@ func (b *Broker) acknowledge(ctx context.Context) error {
 		for _, job := range batch {
 			ack.Entries, done = append(ack.Entries, ledger.ID(job.Key)), append(done, b.queues.acks.Done(job.Key))
 		}
-		return b.appendAck(ctx, "broker.acknowledge", ack, b.cfg.Clock(), done...)
+		return b.appendAck(ctx, "broker.acknowledge", ack, b.party.Clock(), done...)
 	})
 }
 
 // appendAck records an acknowledgement or a disposal certificate on the ledger, and then commits done.
 func (b *Broker) appendAck(ctx context.Context, op string, ack ledger.Ack, at time.Time, done ...records.Change) error {
 	id := ledger.NewID()
-	e := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAck, ID: id, Author: b.cfg.Self, Origin: at.UnixMilli(), Ack: &ack}
+	e := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAck, ID: id, Author: b.party.Self, Origin: at.UnixMilli(), Ack: &ack}
 	if err := b.party.Append(ctx, op, e); err != nil {
 		return err
 	}
@@ -90,15 +90,15 @@ func (b *Broker) appendAck(ctx context.Context, op string, ack ledger.Ack, at ti
 
 // detailRecovered indexes a recovered detail, or deletes it again if it was erased in the meantime.
 func (b *Broker) detailRecovered(holder exchange.Dept, entry ledger.ID) {
-	if _, erased, err := b.cfg.Ledger.Erased(holder, entry); erased && err == nil {
+	if _, erased, err := b.party.Ledger.Erased(holder, entry); erased && err == nil {
 		b.Erase(holder, entry)
 		return
 	}
 	b.Reopen(holder, entry)
-	if holder != b.cfg.Self {
+	if holder != b.party.Self {
 		return
 	}
 	if err := recount(b, entry); err != nil {
-		b.cfg.Log.Warn("failed to count a recovered access", "entry", entry.String(), "err", err)
+		b.party.Log.Warn("failed to count a recovered access", "entry", entry.String(), "err", err)
 	}
 }

@@ -16,7 +16,7 @@ func (w *world) detail(at exchange.Dept, id ledger.ID) (*ledger.Access, ledger.B
 	w.t.Helper()
 	_, e, err := w.sites[at].broker.party.Access(holder, id)
 	w.ok(err)
-	raw, ok, err := w.sites[at].broker.Body(holder, id)
+	raw, ok, err := w.sites[at].broker.party.Body(holder, id)
 	if err != nil || !ok {
 		w.t.Fatalf("%s has the detail: %v, %v", at, ok, err)
 	}
@@ -115,7 +115,7 @@ func TestLateCommitHasItsDetail(t *testing.T) {
 		w.detail(holder, id)
 		id = late("erased")
 		w.ok(s.broker.Forget(holder, id))
-		if _, ok, err := s.broker.SealedBody(holder, id); ok || err != nil {
+		if _, ok, err := s.broker.party.SealedBody(holder, id); ok || err != nil {
 			t.Errorf("after it was erased: %v, %v", ok, err)
 		}
 	})

@@ -2,13 +2,10 @@ package broker
 
 import (
 	"context"
-	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"xinqiao/crypto/envelope"
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/fair"
 	"xinqiao/exchange/internal/core/material"
@@ -25,8 +22,6 @@ import (
 	"xinqiao/exchange/internal/supply/match"
 	"xinqiao/ledger"
 	"xinqiao/policy"
-	"xinqiao/policy/authority"
-	"xinqiao/policy/profile"
 )
 
 // Source reads the department's own records, for a permit. Package source has implementations. An error of kind
@@ -47,56 +42,19 @@ type Peer interface {
 
 // Config is what a Broker needs. Every field is required unless it says otherwise.
 type Config struct {
-	Self       exchange.Dept
-	Population exchange.Population
-	Engine     gm.Engine
-	Ledger     *ledger.Ledger
-	Keys       party.Keys
-	// Signers returns the key of this department's signing certificate with the
-	// fingerprint, if the node has it; Openers all its encryption keys, newest first.
-	Signers     func(cert gm.Digest) (ledger.SigningKey, bool)
-	Openers     func() []party.Opener
-	Authority   envelope.Recipient // the authority's encryption key: it can open every body
-	SigningCert party.Identify
-	SealingCert party.Identify
-	// AuthorityKey, if set, is used instead of Authority, so that the authority can renew its key.
-	AuthorityKey func() (envelope.Recipient, error)
-	// PersonRevoked fails unless a personal certificate chain is known not to have been revoked when it was relied on.
-	PersonRevoked func(chain []byte, relied time.Time) error
-	Source        Source
-	Vault         licence.Vault
-	Stage         licence.Stage
-	Peer          Peer
-	Store         records.Store
-	Roster        func() []authority.Ticket // this department's current operators
-	CallBacks     uint8                     // the percentage of used consents that get a follow-up check
-	Contact       string                    // where subjects reach this department; may be empty
-	Notices       []notice.ConsentNotice    // the department's own consent texts
-	Clock         func() time.Time
-	Log           *slog.Logger
-	Observe       func(permitted bool, decide, record time.Duration)    // metrics of the holder's side
-	BodyOpened    func(author exchange.Dept, entry ledger.ID, d Detail) // indexes a detail
-	BodyErased    func(author exchange.Dept, entry ledger.ID)           // removes it from the index
-	// Answers lists this department's responses about a subject's item. It fails until the index has reached upTo.
-	Answers      func(s exchange.Subject, item exchange.Item, upTo ledger.ID) ([]ledger.ID, error)
-	Crash        func(point string) // optional; tests stop the node at these named points
-	AnswerWithin time.Duration      // how long Ask waits for the entry on its own replica; 10 s when zero
-	KeepFiles    time.Duration      // how long a licence's attachments outlast its replacement, revocation or expiry
-	// CatchUp waits until this node has verified all that the leader had applied at the call. Party.Sync calls it.
-	CatchUp func(ctx context.Context) error
-	// ClockAgreed reports whether the other members agree with Clock.
-	ClockAgreed func(context.Context) bool
+	Party      *party.Party
+	Source     Source
+	Vault      licence.Vault
+	Peer       Peer
+	Observe    func(permitted bool, decide, record time.Duration)    // metrics of the holder's side
+	BodyOpened func(author exchange.Dept, entry ledger.ID, d Detail) // indexes a detail
+	BodyErased func(author exchange.Dept, entry ledger.ID)           // removes it from the index
+	// AnswerWithin is how long Ask waits for the entry on its own replica; 10 s when zero.
+	AnswerWithin time.Duration
 	// Stopping is optional, and closed once the node begins to stop.
 	Stopping <-chan struct{}
 	// MayAsk reports whether a calling system still has access, for its queued requests.
 	MayAsk func(system string) bool
-	// LogsKept returns when the record of an audited read expires.
-	LogsKept func(law profile.Profile, at time.Time) time.Time
-	// Yield is optional. Long work calls it between its steps, to let exchanges go first.
-	Yield func(context.Context)
-	// SendDisposals is optional. It carries a message to the holder's Disposals.Receive, so that a disposal outlasts a
-	// restore even before its certificate is on the ledger.
-	SendDisposals func(ctx context.Context, holder exchange.Dept, message []byte) ([]byte, error)
 	// ObserveAsk and ObserveAnswer are optional. They measure this department's exchanges as requester and as holder.
 	ObserveAsk, ObserveAnswer PeerObserver
 	// Limits is optional. It learns which systems and holders reach a limit.
@@ -160,51 +118,22 @@ type Broker struct {
 	erasures []erasure // to be carried out
 }
 
-// New returns a broker.
-func New(cfg Config) *Broker {
-	if cfg.Crash == nil {
-		cfg.Crash = func(string) {}
-	}
+// New returns a broker. It depends on services that also depend on it, so it calls connect to get them, before it
+// returns. connect must not call the hooks.
+func New(cfg Config, connect func(Hooks) Services) *Broker {
 	if cfg.AnswerWithin == 0 {
 		cfg.AnswerWithin = 10 * time.Second
 	}
-	db := records.NewDB(cfg.Store, cfg.Keys)
-	p := party.New(party.Config{
-		Self: cfg.Self, Population: cfg.Population, Engine: cfg.Engine, Ledger: cfg.Ledger, DB: db, Keys: cfg.Keys,
-		Signers: cfg.Signers, Openers: cfg.Openers, Authority: cfg.Authority, AuthorityKey: cfg.AuthorityKey,
-		SigningCert: cfg.SigningCert,
-		SealingCert: cfg.SealingCert, Roster: cfg.Roster, CatchUp: cfg.CatchUp, Clock: cfg.Clock, Log: cfg.Log,
-		Crash: cfg.Crash, ClockAgreed: cfg.ClockAgreed,
-	})
-	b := &Broker{cfg: cfg, party: p, db: db, tables: newTables(db), erased: make(chan struct{}, 1)}
-	b.queues = newQueues(db, b.tables, cfg.Clock)
+	p := cfg.Party
+	b := &Broker{cfg: cfg, party: p, db: p.DB, tables: newTables(p.DB), erased: make(chan struct{}, 1)}
+	b.queues = newQueues(p.DB, b.tables, p.Clock)
 	b.expiry = newExpiry(p, b.tables)
-	b.disposals = disposal.New(p, disposal.Config{Pending: b.tables.disposed, Kept: b.isRetained,
-		Discard: deleter{b}.discardAgain, Withdraw: b.expiry.disposed, Send: cfg.SendDisposals})
-	b.deliveries = delivery.New(p)
-	b.rolls = match.NewHolder(match.HolderConfig{Party: p, Index: b.deliveries, Permitted: RollsOf(b).mayReceive,
-		Yield: cfg.Yield})
-	b.views = viewlog.New(p, cfg.LogsKept, cfg.BodyErased)
-	b.licences = licence.New(p, cfg.Vault, cfg.Stage, cfg.KeepFiles,
-		func() error { return b.recovery.CheckHold(recovery.HoldIssuing) })
-	b.notices = notice.New(p, cfg.Contact, cfg.Notices)
-	b.retention, b.lapses = newRetention(p, b.tables.retained), newLapseEvents(p, b.tables, b.notices)
-	b.consents = consent.New(p, consent.Config{
-		Notices: b.notices, Views: b.views, FollowUpPercent: cfg.CallBacks, PersonRevoked: cfg.PersonRevoked,
-		Denials: &b.denialShares,
-		AwaitRecovery: func(ctx context.Context, provider exchange.Dept) error {
-			return b.recovery.Await(ctx, provider)
-		},
-	})
-	b.recovery = recovery.New(p, recovery.Config{Adopt: b.consents.Adopt, Stored: b.detailRecovered,
-		Revisit: func(ctx context.Context, first uint64) error { return b.corrections.Revisit(ctx, first) },
-		Tables:  b.deliveries})
-	b.corrections = correction.New(p, cfg.Peer, cfg.Answers, b.recovery, inspector{b}.rows)
-	b.notices.CheckHold = b.recovery.CheckHold
-	b.notices.Unblocked = b.consents.Unblocked
-	b.revalidator = revalidator{ledger: cfg.Ledger, reader: p.Reader, engine: cfg.Engine}
+	b.revalidator = revalidator{ledger: p.Ledger, reader: p.Reader, engine: p.Engine}
 	b.withdrawals = &pastWithdrawals{party: p}
 	b.earlierReads = &earlierReads{party: p}
 	registerOwners(b)
+	b.use(connect(b.hooks()))
+	b.retention = newRetention(p, b.tables.retained)
+	b.lapses = newLapseEvents(p, b.tables, b.notices)
 	return b
 }

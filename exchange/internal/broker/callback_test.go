@@ -16,7 +16,7 @@ const askWithin = 7 * 24 * time.Hour
 
 // callBacks has the holder ask about so many in a hundred.
 func (w *world) callBacks(percent uint8) {
-	w.sites[holder].reconfigure(func(c *Config) { c.CallBacks = percent })
+	w.sites[holder].reconfigure(func(c *siteConfig) { c.CallBacks = percent })
 }
 
 // TestCalledBack: after something was given on a consent, its person is asked about it, and
@@ -50,15 +50,15 @@ func TestCalledBack(t *testing.T) {
 					!strings.Contains(list[0].Text, "已据此作出答复") || !strings.Contains(list[0].TextEN, "has answered on it") {
 					t.Fatalf("%v; to be asked: %+v", a.Outcome, list)
 				}
-				if s := must[NoticeStats](t)(h.NoticeStats(t.Context())); s.Unheard != (consent.Unheard{All: 1}) {
+				if s := countNotices(t, h); s.Unheard != (consent.Unheard{All: 1}) {
 					t.Errorf("counted: %+v", s)
 				}
 				w.pass(askWithin)
-				if s := must[NoticeStats](t)(h.NoticeStats(t.Context())); s.Unheard != (consent.Unheard{All: 1,
+				if s := countNotices(t, h); s.Unheard != (consent.Unheard{All: 1,
 					Late: 1}) {
 					t.Errorf("counted a week later: %+v", s)
 				}
-				info := must[exchange.AuthorityInfo](t)(h.Confirm(t.Context(), "post", id, exchange.Reply{Channel: "phone"}))
+				info := must[exchange.AuthorityInfo](t)(h.consents.Confirm(t.Context(), "post", id, exchange.Reply{Channel: "phone"}))
 				if info.State != string(policy.StateInvalid) || len(w.inquiries(holder)) != 0 {
 					t.Errorf("after a no it is %s", info.State)
 				}
@@ -92,8 +92,8 @@ func TestCallBackOnceGiven(t *testing.T) {
 			t.Fatalf("%v, and %d people are asked", a.Outcome, len(w.inquiries(holder)))
 		}
 		w.callBacks(100)
-		must[exchange.AuthorityInfo](t)(s.broker.Confirm(t.Context(), "post", id, exchange.Reply{Given: true, Channel: "phone"}))
-		duty := must[exchange.AuthorityInfo](t)(w.sites[asker].broker.RegisterDuty(t.Context(), "counter", "duty", exchange.DutyForm{Covered: w.form(5).Covered,
+		must[exchange.AuthorityInfo](t)(s.broker.consents.Confirm(t.Context(), "post", id, exchange.Reply{Given: true, Channel: "phone"}))
+		duty := must[exchange.AuthorityInfo](t)(w.sites[asker].broker.consents.RegisterDuty(t.Context(), "counter", "duty", exchange.DutyForm{Covered: w.form(5).Covered,
 			Statutes: []exchange.Statute{{Act: "housing act", Article: "Art. 7", Duty: "to verify the marriage"}}}))
 		for _, id := range []string{id, duty.ID} {
 			if got := w.refused(id); got != nil || len(w.inquiries(holder)) != 0 {

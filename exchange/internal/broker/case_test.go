@@ -20,7 +20,7 @@ func (w *world) readIn(number exchange.Case, s exchange.Subject, want ...exchang
 	w.t.Helper()
 	f, q := w.form(3), question("")
 	f.Case, f.Subject, q.Case, q.Subject = number, s, number, s
-	q.Authority = must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.Register(w.t.Context(), "counter", rand.Text(), f)).ID
+	q.Authority = must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.consents.Register(w.t.Context(), "counter", rand.Text(), f)).ID
 	w.wantCodes(codesIn(must[exchange.Answer](w.t)(w.askWith(rand.Text(), q)).Reasons), want...)
 }
 
@@ -28,7 +28,7 @@ func (w *world) readIn(number exchange.Case, s exchange.Subject, want ...exchang
 func (w *world) duty(reads uint32) string {
 	w.t.Helper()
 	f := exchange.DutyForm{Covered: w.form(reads).Covered, Statutes: []exchange.Statute{{Act: "housing act", Article: "Art. 7", Duty: "to verify the marriage"}}}
-	return must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.RegisterDuty(w.t.Context(), "counter", rand.Text(), f)).ID
+	return must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.consents.RegisterDuty(w.t.Context(), "counter", rand.Text(), f)).ID
 }
 
 // TestCaseReads: a department gets no more reads in a case by registering more consents or

@@ -36,7 +36,7 @@ func (x *incoming) certifyRecord(d decision, resp grounds.Response) ([]byte, err
 	if err != nil {
 		return nil, err
 	}
-	if cert != x.cfg.Engine.Sum(holder.Certs.Sign) { // renewed since the decision
+	if cert != x.party.Engine.Sum(holder.Certs.Sign) { // renewed since the decision
 		return nil, errStale
 	}
 	var answer answerRecord
@@ -45,7 +45,7 @@ func (x *incoming) certifyRecord(d decision, resp grounds.Response) ([]byte, err
 			return nil, err
 		}
 	}
-	c, err := certifiedRecord(x.cfg.Ledger.Origin(), holder, d.inputs.Item, x.req, resp, answer)
+	c, err := certifiedRecord(x.party.Ledger.Origin(), holder, d.inputs.Item, x.req, resp, answer)
 	if err != nil {
 		return nil, err
 	}
@@ -63,15 +63,15 @@ func (x *outgoing) takeCertificate(ctx context.Context, holder grounds.Party, q 
 	}
 	var got verify.CertifiedRecord
 	cert, err := x.party.VerifyMessage(holder, q.Holder, verify.DomainCertifiedRecord, resp.Certificate, &got,
-		x.cfg.Clock())
-	if err != nil || cert != x.cfg.Engine.Sum(got.Chain) {
+		x.party.Clock())
+	if err != nil || cert != x.party.Engine.Sum(got.Chain) {
 		return invalidReply(exchange.CodeSignature, "the certificate is missing, or its signature is invalid", err)
 	}
 	item, err := x.party.Item(ctx, q.Holder, q.Item)
 	if err != nil {
 		return err
 	}
-	want, err := certifiedRecord(x.cfg.Ledger.Origin(), holder, item, q, resp, answer)
+	want, err := certifiedRecord(x.party.Ledger.Origin(), holder, item, q, resp, answer)
 	want.Chain = got.Chain // the holder may have renewed it since
 	if err != nil || !bytes.Equal(canon.MustMarshal(got), canon.MustMarshal(want)) {
 		return invalidReply(exchange.CodeBinding, "the certificate differs from the request or the response", err)

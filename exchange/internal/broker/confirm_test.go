@@ -26,7 +26,7 @@ func (w *world) strict() { w.publishRule("onward: deny", "onward: deny\nconfirm:
 // inquiries lists what a department has to ask people.
 func (w *world) inquiries(at exchange.Dept) []exchange.Inquiry {
 	w.t.Helper()
-	list, next, err := w.sites[at].broker.Inquiries(w.t.Context(), exchange.Page{})
+	list, next, err := w.sites[at].broker.consents.Unconfirmed(w.t.Context(), exchange.Page{})
 	if err != nil || next != "" {
 		w.t.Fatalf("inquiries: %v, and more behind %q", err, next)
 	}
@@ -48,7 +48,7 @@ func TestConfirmation(t *testing.T) {
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		w.strict()
 		id, a, h := w.consent(5), w.sites[asker].broker, w.sites[holder].broker
-		if info := must[exchange.AuthorityInfo](t)(a.Authority(t.Context(), id)); info.State != string(policy.StatePending) {
+		if info := must[exchange.AuthorityInfo](t)(a.consents.Status(t.Context(), id)); info.State != string(policy.StatePending) {
 			t.Errorf("registered, it is %s", info.State)
 		}
 		if len(w.inquiries(holder)) != 0 {
@@ -57,7 +57,7 @@ func TestConfirmation(t *testing.T) {
 		if got := w.refused(id); !slices.Equal(got, unconfirmed()) || w.sites[holder].source.opened() != 0 {
 			t.Fatalf("not confirmed: %v, and the source was opened %d times", got, w.sites[holder].source.opened())
 		}
-		if s := must[NoticeStats](t)(h.NoticeStats(t.Context())); s != (NoticeStats{Unheard: consent.Unheard{All: 1}}) {
+		if s := countNotices(t, h); s != (noticeStats{Unheard: consent.Unheard{All: 1}}) {
 			t.Errorf("counted: %+v", s)
 		}
 		list := w.inquiries(holder)
@@ -70,7 +70,7 @@ func TestConfirmation(t *testing.T) {
 			}
 		}
 		yes := exchange.Reply{Given: true, Channel: "sms"}
-		if _, err := a.Confirm(t.Context(), "counter", id, yes); !exchange.Is(err, exchange.NotFound) || len(w.inquiries(asker)) != 0 {
+		if _, err := a.consents.Confirm(t.Context(), "counter", id, yes); !exchange.Is(err, exchange.NotFound) || len(w.inquiries(asker)) != 0 {
 			t.Errorf("the requester confirms for itself: %v", err)
 		}
 		for _, provider := range []exchange.Dept{holder, other} {
@@ -89,14 +89,14 @@ func TestConfirmation(t *testing.T) {
 		}
 		w.pass(time.Minute)
 		for range 2 { // a system that got no answer says it again
-			if info := must[exchange.AuthorityInfo](t)(h.Confirm(t.Context(), "post", id, yes)); info.Confirmation != exchange.Confirmed || info.State != string(policy.StateActive) {
+			if info := must[exchange.AuthorityInfo](t)(h.consents.Confirm(t.Context(), "post", id, yes)); info.Confirmation != exchange.Confirmed || info.State != string(policy.StateActive) {
 				t.Errorf("%+v", info)
 			}
 		}
-		if _, err := h.Confirm(t.Context(), "post", id, exchange.Reply{Channel: "sms"}); exchange.AsError(err).Code != exchange.CodeAnswered {
+		if _, err := h.consents.Confirm(t.Context(), "post", id, exchange.Reply{Channel: "sms"}); exchange.AsError(err).Code != exchange.CodeAnswered {
 			t.Errorf("the person has thought otherwise: %v", err)
 		}
-		if s := must[NoticeStats](t)(h.NoticeStats(t.Context())); s != (NoticeStats{}) {
+		if s := countNotices(t, h); s != (noticeStats{}) {
 			t.Errorf("counted after the answer: %+v", s)
 		}
 		if got := w.refused(id); got != nil || len(w.inquiries(holder)) != 0 {
@@ -136,26 +136,26 @@ func TestDeniedByThePerson(t *testing.T) {
 					})
 					no := exchange.Reply{Channel: "phone"}
 					ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
-					_, _ = h.broker.Confirm(ctx, "post", id, no) // its outcome is the next one's
+					_, _ = h.broker.consents.Confirm(ctx, "post", id, no) // its outcome is the next one's
 					cancel()
 					w.setFate(nil)
 					h.restart()
 					w.deliverLate()
 					w.inquiries(holder)
-					if info := must[exchange.AuthorityInfo](t)(h.broker.Confirm(t.Context(), "post", id, no)); info.Confirmation != exchange.Disowned {
+					if info := must[exchange.AuthorityInfo](t)(h.broker.consents.Confirm(t.Context(), "post", id, no)); info.Confirmation != exchange.Disowned {
 						t.Errorf("%+v", info)
 					}
 					w.publishRule() // which asks nobody
 					w.delivered()
-					info := must[exchange.AuthorityInfo](t)(w.sites[asker].broker.Authority(t.Context(), id))
+					info := must[exchange.AuthorityInfo](t)(w.sites[asker].broker.consents.Status(t.Context(), id))
 					if info.State != string(policy.StateInvalid) || info.Confirmation != exchange.Disowned {
 						t.Errorf("the requester sees %+v", info)
 					}
 					if got := w.refused(id); !slices.Equal(got, []exchange.Code{exchange.DenyNoAuthority}) {
 						t.Errorf("asked on it: %v", got)
 					}
-					must[exchange.AuthorityInfo](t)(w.sites[asker].broker.Withdraw(t.Context(), "counter", id, atWindow, "x"))
-					if _, err := h.broker.Confirm(t.Context(), "post", id, exchange.Reply{Given: true, Channel: "phone"}); exchange.AsError(err).Code != exchange.CodeAnswered {
+					must[exchange.AuthorityInfo](t)(w.sites[asker].broker.consents.Withdraw(t.Context(), "counter", id, atWindow, "x"))
+					if _, err := h.broker.consents.Confirm(t.Context(), "post", id, exchange.Reply{Given: true, Channel: "phone"}); exchange.AsError(err).Code != exchange.CodeAnswered {
 						t.Errorf("confirmed after all: %v", err)
 					}
 				})
@@ -198,9 +198,9 @@ func TestPrintedReceipt(t *testing.T) {
 	t.Parallel()
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		id := w.consent(5)
-		b := w.sites[asker].reconfigure(func(c *Config) { c.Contact = "12345" })
-		info := must[exchange.AuthorityInfo](t)(b.Authority(t.Context(), id))
-		text := must[string](t)(b.PrintedReceipt(t.Context(), id))
+		b := w.sites[asker].reconfigure(func(c *siteConfig) { c.Contact = "12345" })
+		info := must[exchange.AuthorityInfo](t)(b.consents.Status(t.Context(), id))
+		text := must[string](t)(b.consents.PrintedReceipt(t.Context(), id))
 		for _, part := range []string{"zhujian可以向minzheng查询", "婚姻登记信息: marital_status、spouse_name", "Marriage record: marital_status, spouse_name", "住房保障", "2026年11月6日17:00",
 			"6 November 2026, 17:00", "最多5次，已使用0次", "30天", "12345", id, info.Receipt.Entry, info.Receipt.LeafHash, origin, "有效\n", "in force"} {
 			if !strings.Contains(text, part) {
@@ -211,17 +211,18 @@ func TestPrintedReceipt(t *testing.T) {
 			t.Errorf("something was not filled in, or the receipt names the person:\n%s", text)
 		}
 		w.publishRule("P30D", "P1Y")
-		if text = must[string](t)(b.PrintedReceipt(t.Context(), id)); !strings.Contains(text, "1年") || strings.Contains(text, "30天") {
+		if text = must[string](t)(b.consents.PrintedReceipt(t.Context(), id)); !strings.Contains(text, "1年") || strings.Contains(text, "30天") {
 			t.Errorf("the rule lets data be kept for a year:\n%s", text)
 		}
 		w.withdrawBy(asker, id)
-		if text = must[string](t)(b.PrintedReceipt(t.Context(), id)); !strings.Contains(text, "已撤回") || !strings.Contains(text, "State: withdrawn") {
+		if text = must[string](t)(b.consents.PrintedReceipt(t.Context(), id)); !strings.Contains(text, "已撤回") || !strings.Contains(text, "State: withdrawn") {
 			t.Errorf("withdrawn:\n%s", text)
 		}
-		duty := must[exchange.AuthorityInfo](t)(b.RegisterDuty(t.Context(), "counter", "duty", exchange.DutyForm{Covered: w.form(5).Covered,
+		duty := must[exchange.AuthorityInfo](t)(b.consents.RegisterDuty(t.Context(), "counter", "duty", exchange.DutyForm{Covered: w.form(5).Covered,
 			Statutes: []exchange.Statute{{Act: "housing act", Article: "Art. 7", Duty: "to verify the marriage"}}}))
 		for at, id := range map[exchange.Dept]string{holder: id, other: id, asker: duty.ID} {
-			if _, err := w.sites[at].broker.PrintedReceipt(t.Context(), id); !exchange.Is(err, exchange.NotFound) {
+			if _, err := w.sites[at].broker.consents.PrintedReceipt(t.Context(), id); !exchange.Is(err,
+				exchange.NotFound) {
 				t.Errorf("%s prints it: %v", at, err)
 			}
 		}

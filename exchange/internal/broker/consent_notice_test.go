@@ -37,8 +37,8 @@ func TestConsentNotice(t *testing.T) {
 		} {
 			g, size := f, w.sites[asker].ledger.Size()
 			change(&g.Notice)
-			_, err := b.Register(t.Context(), "counter", name, g)
-			_, signErr := b.ToSign(t.Context(), "counter", g)
+			_, err := b.consents.Register(t.Context(), "counter", name, g)
+			_, signErr := b.consents.ToSign(t.Context(), "counter", g)
 			for _, err := range []error{err, signErr} {
 				if e := exchange.AsError(err); e == nil || e.Kind != exchange.Invalid || e.Pointer != "/notice" {
 					t.Errorf("%s: %v", name, err)
@@ -49,26 +49,26 @@ func TestConsentNotice(t *testing.T) {
 			}
 		}
 
-		b = w.sites[asker].reconfigure(func(c *Config) { c.Notices = []notice.ConsentNotice{own} })
+		b = w.sites[asker].reconfigure(func(c *siteConfig) { c.Notices = []notice.ConsentNotice{own} })
 		for lang, says := range map[string]string{policy.LangZH: "在应用中撤回。", policy.LangEN: "Withdraw it in the app."} {
-			n, text, err := b.Notice(t.Context(), "counter", f.Covered, "app", lang)
+			n, text, err := b.consents.Notice(t.Context(), "counter", f.Covered, "app", lang)
 			if err != nil || n != own.Named(lang) || !strings.HasSuffix(text, says) || !strings.Contains(text, "spouse_name") {
 				t.Errorf("%+v, %v:\n%s", n, err, text)
 			}
 			f.Notice = n
-			id := must[exchange.AuthorityInfo](t)(b.Register(t.Context(), "counter", lang, f)).ID
+			id := must[exchange.AuthorityInfo](t)(b.consents.Register(t.Context(), "counter", lang, f)).ID
 			if r, _, err := b.consents.Record(t.Context(), id); err != nil || len(r.Withdraw) != 1 || r.Withdraw[0] != says {
 				t.Errorf("the record says %q, %v", r.Withdraw, err)
 			}
-			if receipt := must[string](t)(b.PrintedReceipt(t.Context(), id)); !strings.Contains(receipt, "在应用中撤回。") || !strings.Contains(receipt, "Withdraw it in the app.") {
+			if receipt := must[string](t)(b.consents.PrintedReceipt(t.Context(), id)); !strings.Contains(receipt, "在应用中撤回。") || !strings.Contains(receipt, "Withdraw it in the app.") {
 				t.Errorf("the receipt says\n%s", receipt)
 			}
 		}
-		if _, _, err := b.Notice(t.Context(), "counter", f.Covered, "nothing", policy.LangZH); !exchange.Is(err, exchange.Invalid) {
+		if _, _, err := b.consents.Notice(t.Context(), "counter", f.Covered, "nothing", policy.LangZH); !exchange.Is(err, exchange.Invalid) {
 			t.Errorf("a text that there is not: %v", err)
 		}
-		must[time.Time](t)(b.Refuse(t.Context(), "counter", exchange.Refusal{Provider: holder, Subject: f.Subject, Purposes: f.Purposes}))
-		if _, _, err := b.Notice(t.Context(), "counter", f.Covered, "app", policy.LangZH); exchange.AsError(err).Code != exchange.CodeRefused {
+		must[time.Time](t)(b.consents.Refuse(t.Context(), "counter", exchange.Refusal{Provider: holder, Subject: f.Subject, Purposes: f.Purposes}))
+		if _, _, err := b.consents.Notice(t.Context(), "counter", f.Covered, "app", policy.LangZH); exchange.AsError(err).Code != exchange.CodeRefused {
 			t.Errorf("who has refused is asked again: %v", err)
 		}
 	})
@@ -81,7 +81,7 @@ func TestShippedConsentNotices(t *testing.T) {
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		f := w.form(2)
 		for lang, says := range map[string][]string{policy.LangZH: {"个人信息保护法第十六条", "保存期限：30天", "最多2次"}, policy.LangEN: {"Art. 16", "Kept for: 30 days", "at most 2 times"}} {
-			n, text, err := w.sites[asker].broker.Notice(t.Context(), "counter", f.Covered, "consent", lang)
+			n, text, err := w.sites[asker].broker.consents.Notice(t.Context(), "counter", f.Covered, "consent", lang)
 			if err != nil || n.Lang != lang || regexp.MustCompile(`[{}]`).MatchString(text) {
 				t.Errorf("%+v, %v:\n%s", n, err, text)
 			}
@@ -94,12 +94,12 @@ func TestShippedConsentNotices(t *testing.T) {
 	})
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		f := w.form(11) // one more than the holder's rule allows in a case
-		if _, _, err := w.sites[asker].broker.Notice(t.Context(), "counter", f.Covered, "consent", policy.LangEN); exchange.AsError(err).Pointer != "/maxReads" {
+		if _, _, err := w.sites[asker].broker.consents.Notice(t.Context(), "counter", f.Covered, "consent", policy.LangEN); exchange.AsError(err).Pointer != "/maxReads" {
 			t.Errorf("a person is asked for a consent that is of no use: %v", err)
 		}
 		f = w.form(2)
 		f.Views[1].View.Field = "spouse"
-		if _, _, err := w.sites[asker].broker.Notice(t.Context(), "counter", f.Covered, "consent", policy.LangEN); exchange.AsError(err).Pointer != "/views/1" {
+		if _, _, err := w.sites[asker].broker.consents.Notice(t.Context(), "counter", f.Covered, "consent", policy.LangEN); exchange.AsError(err).Pointer != "/views/1" {
 			t.Errorf("a person is asked about a field that there is not: %v", err)
 		}
 	})

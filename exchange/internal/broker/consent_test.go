@@ -79,15 +79,15 @@ func TestRegisterFaults(t *testing.T) {
 					}()
 					ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 					defer cancel()
-					_, _ = w.sites[asker].broker.Register(ctx, "counter", "c", w.form(5)) // its outcome is the next one's
+					_, _ = w.sites[asker].broker.consents.Register(ctx, "counter", "c", w.form(5)) // its outcome is the next one's
 				}()
 				w.setFate(nil)
 				w.sites[asker].store.setFault(nil)
 				w.sites[asker].restart()
 				w.deliverLate()
 				w.hold(asker, false)
-				info := must[exchange.AuthorityInfo](t)(w.sites[asker].broker.Register(t.Context(), "counter", "c", w.form(5)))
-				again := must[exchange.AuthorityInfo](t)(w.sites[asker].broker.Register(t.Context(), "counter", "c", w.form(5)))
+				info := must[exchange.AuthorityInfo](t)(w.sites[asker].broker.consents.Register(t.Context(), "counter", "c", w.form(5)))
+				again := must[exchange.AuthorityInfo](t)(w.sites[asker].broker.consents.Register(t.Context(), "counter", "c", w.form(5)))
 				if info.State != string(policy.StateActive) || info.ID != again.ID {
 					t.Errorf("%s is %s, then %s", info.ID, info.State, again.ID)
 				}
@@ -95,7 +95,8 @@ func TestRegisterFaults(t *testing.T) {
 					t.Errorf("%d cases and %d consents", cases, authorities)
 				}
 				w.settled(info.ID, "k")
-				must[exchange.AuthorityInfo](t)(w.sites[asker].broker.Register(t.Context(), "counter", "d", w.form(5)))
+				must[exchange.AuthorityInfo](t)(w.sites[asker].broker.consents.Register(t.Context(), "counter", "d",
+					w.form(5)))
 				if cases, authorities := w.pairFacts(); cases != 1 || authorities != 2 {
 					t.Errorf("after a second consent: %d cases and %d consents", cases, authorities)
 				}
@@ -113,12 +114,12 @@ func TestRegisterBehind(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 		defer cancel()
 		b := w.sites[asker].broker
-		if _, err := b.Register(ctx, "counter", "c", w.form(5)); !exchange.Is(err, exchange.Undetermined) {
+		if _, err := b.consents.Register(ctx, "counter", "c", w.form(5)); !exchange.Is(err, exchange.Undetermined) {
 			t.Fatalf("%v", err)
 		}
 		done := make(chan error, 1)
 		go func() {
-			_, err := b.Register(t.Context(), "counter", "c", w.form(5))
+			_, err := b.consents.Register(t.Context(), "counter", "c", w.form(5))
 			done <- err
 		}()
 		synctest.Wait()
@@ -164,7 +165,7 @@ func TestRegisterRefuses(t *testing.T) {
 				size := w.sites[asker].ledger.Size()
 				f := w.form(5)
 				test.do(&f)
-				if _, err := w.sites[asker].broker.Register(t.Context(), "counter", "c", f); !exchange.Is(err, test.kind) {
+				if _, err := w.sites[asker].broker.consents.Register(t.Context(), "counter", "c", f); !exchange.Is(err, test.kind) {
 					t.Errorf("%v", err)
 				}
 				if now := w.sites[asker].ledger.Size(); now != size {
@@ -180,8 +181,8 @@ func TestRegisterConflict(t *testing.T) {
 	t.Parallel()
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		b := w.sites[asker].broker
-		must[exchange.AuthorityInfo](t)(b.Register(t.Context(), "counter", "c", w.form(5)))
-		if _, err := b.Register(t.Context(), "counter", "c", w.form(6)); !exchange.Is(err, exchange.Conflict) {
+		must[exchange.AuthorityInfo](t)(b.consents.Register(t.Context(), "counter", "c", w.form(5)))
+		if _, err := b.consents.Register(t.Context(), "counter", "c", w.form(6)); !exchange.Is(err, exchange.Conflict) {
 			t.Errorf("%v", err)
 		}
 	})
@@ -194,7 +195,8 @@ func TestStrangerWithdraws(t *testing.T) {
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		id := w.consent(5)
 		b := w.sites[other].broker
-		if _, err := b.Withdraw(t.Context(), "counter", id, atWindow, "spite"); !exchange.Is(err, exchange.NotFound) {
+		if _, err := b.consents.Withdraw(t.Context(), "counter", id, atWindow, "spite"); !exchange.Is(err,
+			exchange.NotFound) {
 			t.Errorf("%v", err)
 		}
 		for _, change := range []ledger.FactChange{
@@ -222,7 +224,7 @@ func TestWithdrawFaults(t *testing.T) {
 			c.play(t, func(t *testing.T, w *world) {
 				id := w.consent(5)
 				w.setFate(func(exchange.Dept) fate { return f })
-				if info, err := w.sites[asker].broker.Withdraw(t.Context(), "counter", id, atWindow, "x"); err == nil || info.State == string(policy.StateWithdrawn) {
+				if info, err := w.sites[asker].broker.consents.Withdraw(t.Context(), "counter", id, atWindow, "x"); err == nil || info.State == string(policy.StateWithdrawn) {
 					t.Errorf("acknowledged as %s, %v", info.State, err)
 				}
 				w.setFate(nil)
@@ -242,7 +244,7 @@ func TestWithdrawFaults(t *testing.T) {
 		c.play(t, func(t *testing.T, w *world) {
 			id := w.consent(5)
 			w.decree(ledger.FactChange{Type: ledger.FactMember, Key: string(asker), Action: ledger.Withdraw})
-			info, err := w.sites[asker].broker.Withdraw(t.Context(), "counter", id, atWindow, "x")
+			info, err := w.sites[asker].broker.consents.Withdraw(t.Context(), "counter", id, atWindow, "x")
 			if !exchange.Is(err, exchange.Conflict) {
 				t.Errorf("a withdrawal that the ledger refused is acknowledged: %s, %v", info.State, err)
 			}
@@ -266,7 +268,7 @@ func TestNoPersonalData(t *testing.T) {
 		keep(w.askWith("k2", question(id))) // conflict
 		q.Subject.ID = wife().ID[:17] + string(exchange.CitizenCheck(wife().ID[:17]))
 		keep(w.askWith("k3", q))
-		keep(b.Register(ctx, "counter", "c", exchange.ConsentForm{Covered: exchange.Covered{Provider: holder, Subject: wife(), Case: testCase}}))
+		keep(b.consents.Register(ctx, "counter", "c", exchange.ConsentForm{Covered: exchange.Covered{Provider: holder, Subject: wife(), Case: testCase}}))
 		h.source.fail = errors.New("disk")
 		keep(w.askWith("k4", question(id)))
 		h.source.fail = nil
@@ -354,7 +356,7 @@ func TestRegistrationIsOneCommit(t *testing.T) {
 			return site.store.writes
 		}
 		before := writes()
-		must[exchange.AuthorityInfo](t)(site.broker.Register(t.Context(), "counter", "c", form))
+		must[exchange.AuthorityInfo](t)(site.broker.consents.Register(t.Context(), "counter", "c", form))
 		if got := writes() - before; got != 1 {
 			t.Errorf("a consent and its case took %d commits", got)
 		}

@@ -142,8 +142,8 @@ func (c *Copy) sealer(ctx context.Context, signed []byte, text string) (file []b
 		return nil, party.LedgerError("broker.Copy", err)
 	}
 	for _, pair := range slices.Backward(holder.Certs.Pairs()) {
-		dept, key, err := c.b.cfg.SigningCert(pair.Sign, a.Made)
-		if err != nil || dept != string(a.Holder) || party.OpenSigned(c.b.cfg.Engine, key, domainAnnotation, signed, &text) != nil {
+		dept, key, err := c.b.party.SigningCert(pair.Sign, a.Made)
+		if err != nil || dept != string(a.Holder) || party.OpenSigned(c.b.party.Engine, key, domainAnnotation, signed, &text) != nil {
 			continue
 		}
 		for rest := pair.Sign; len(rest) > 0; { // the leaf, and who has issued it

@@ -34,20 +34,3 @@ func (b *Broker) FileCorrection(ctx context.Context, system string, f exchange.C
 	}
 	return b.corrections.File(ctx, system, a.Author, a.Entry, f)
 }
-
-// FileCorrection files a request about the record that this department fetched for a person in an access. The caller
-// has verified who asks.
-func (o OwnRequests) FileCorrection(ctx context.Context, access uint64,
-	f exchange.CorrectionForm) (exchange.Correction, error) {
-	return o.b.corrections.FileOwn(ctx, access, f)
-}
-
-// Corrections returns the requests that this holder has received from a subject, or from those who act for them.
-func (o OwnRequests) Corrections(ctx context.Context, subject exchange.Subject) ([]exchange.Correction, error) {
-	return o.b.corrections.OfSubject(ctx, subject)
-}
-
-// DeliveredCorrections returns the requests that this department has passed on about a person's own fetch.
-func (o OwnRequests) DeliveredCorrections(ctx context.Context, access uint64) ([]exchange.Correction, error) {
-	return o.b.corrections.Delivered(ctx, access)
-}

@@ -15,19 +15,19 @@ import (
 
 // recoverWithout starts the holder again, and runs its recovery while a department is down. The result stops it.
 func (w *world) recoverWithout(down exchange.Dept) (stop func()) {
-	b := w.sites[holder].reconfigure(func(*Config) {})
+	b := w.sites[holder].reconfigure(func(*siteConfig) {})
 	ctx, cancel := context.WithCancel(w.t.Context())
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		b.Recovery().Run(ctx, detailsFunc(func(to exchange.Dept, request []byte) ([]byte, error) {
+		b.recovery.Run(ctx, detailsFunc(func(to exchange.Dept, request []byte) ([]byte, error) {
 			if to == down {
 				return nil, errors.New("the node is down")
 			}
-			return w.sites[to].broker.Recovery().Details(ctx, holder, request)
+			return w.sites[to].broker.recovery.Details(ctx, holder, request)
 		}))
 	}()
-	must[exchange.Missing](w.t)(b.Recovery().Missing(ctx)) // waits for the first attempt
+	must[exchange.Missing](w.t)(b.recovery.Missing(ctx)) // waits for the first attempt
 	return func() {
 		cancel()
 		<-done
@@ -43,7 +43,7 @@ func (w *world) loseDetails() {
 
 func (w *world) correct(id string) exchange.Correction {
 	w.t.Helper()
-	return must[exchange.Correction](w.t)(w.sites[holder].broker.AnswerCorrection(w.t.Context(), "register", id,
+	return must[exchange.Correction](w.t)(w.sites[holder].broker.corrections.Rule(w.t.Context(), "register", id,
 		exchange.CorrectionRuling{State: exchange.CorrectionDone}))
 }
 

@@ -27,7 +27,8 @@ func (w *world) asks(dept exchange.Dept, number exchange.Case) exchange.Answer {
 	f := w.form(5)
 	f.Case = number
 	b := w.sites[dept].broker
-	q := question(must[exchange.AuthorityInfo](w.t)(b.Register(w.t.Context(), "counter", string(number), f)).ID)
+	q := question(must[exchange.AuthorityInfo](w.t)(b.consents.Register(w.t.Context(), "counter", string(number),
+		f)).ID)
 	q.Case = number
 	a := must[exchange.Answer](w.t)(b.Ask(w.t.Context(), "counter", string(number), q))
 	if a.Outcome != exchange.Allowed {
@@ -51,7 +52,7 @@ func (w *world) spoken() {
 func (w *world) corrections(dept exchange.Dept) []exchange.Correction {
 	w.t.Helper()
 	w.delivered()
-	list, next, err := w.sites[dept].broker.Corrections(w.t.Context(), exchange.Page{})
+	list, next, err := w.sites[dept].broker.corrections.List(w.t.Context(), exchange.Page{})
 	if err != nil || next != "" {
 		w.t.Fatalf("corrections: %v, and more behind %q", err, next)
 	}
@@ -89,7 +90,7 @@ func TestCorrection(t *testing.T) {
 		w.advance(time.Minute)
 		b := w.sites[holder].broker
 		for range 2 { // a system that got no answer says it again
-			c = must[exchange.Correction](t)(b.AnswerCorrection(t.Context(), "register", c.ID, exchange.CorrectionRuling{State: exchange.CorrectionDone}))
+			c = must[exchange.Correction](t)(b.corrections.Rule(t.Context(), "register", c.ID, exchange.CorrectionRuling{State: exchange.CorrectionDone}))
 		}
 		w.ok(w.disputed().Confirm(t.Context(), c.ID))
 		later := w.asks(asker, "ZJ-3") // has the right value
@@ -140,7 +141,7 @@ func TestCorrectionPastTheDeaf(t *testing.T) {
 					filed := w.file(wrong)
 					w.spoken()
 					w.advance(time.Minute)
-					must[exchange.Correction](t)(w.sites[holder].broker.AnswerCorrection(t.Context(), "register", filed.ID, exchange.CorrectionRuling{State: exchange.CorrectionDone}))
+					must[exchange.Correction](t)(w.sites[holder].broker.corrections.Rule(t.Context(), "register", filed.ID, exchange.CorrectionRuling{State: exchange.CorrectionDone}))
 					carry, identify, cfg := w.tell, w.identify(cert.Encryption), w.sites[holder].broker.party
 					w.tell = func(ctx context.Context, from, to exchange.Dept, word []byte) error {
 						if to == deaf {
@@ -192,7 +193,7 @@ func TestCorrectionLeavesNothingOnTheLedger(t *testing.T) {
 		size := w.sites[asker].ledger.Size()
 		c := w.file(a)
 		w.spoken()
-		if _, err := w.sites[holder].broker.AnswerCorrection(t.Context(), "register", c.ID, exchange.CorrectionRuling{State: exchange.CorrectionKept, Reason: "seen the register"}); err != nil {
+		if _, err := w.sites[holder].broker.corrections.Rule(t.Context(), "register", c.ID, exchange.CorrectionRuling{State: exchange.CorrectionKept, Reason: "seen the register"}); err != nil {
 			t.Fatal(err)
 		}
 		w.spoken()
@@ -245,7 +246,7 @@ func TestCorrectionByStrangers(t *testing.T) {
 		bad("the same field once more, otherwise", exchange.Conflict, mine, func(f *exchange.CorrectionForm) { f.Value = "widowed" })
 		w.spoken()
 		for _, dept := range []exchange.Dept{asker, other} {
-			if _, err := w.sites[dept].broker.AnswerCorrection(t.Context(), "x", c.ID, exchange.CorrectionRuling{State: exchange.CorrectionDone}); !exchange.Is(err, exchange.NotFound) {
+			if _, err := w.sites[dept].broker.corrections.Rule(t.Context(), "x", c.ID, exchange.CorrectionRuling{State: exchange.CorrectionDone}); !exchange.Is(err, exchange.NotFound) {
 				t.Errorf("%s answers in the holder's place: %v", dept, err)
 			}
 		}
@@ -340,16 +341,16 @@ func TestCorrectionUnderATakenKey(t *testing.T) {
 		w.spoken()
 		h, done := w.sites[holder], exchange.CorrectionRuling{State: exchange.CorrectionDone}
 		take(h, "ruling-before-append")
-		if _, err := h.broker.AnswerCorrection(t.Context(), "register", c.ID, done); !exchange.Is(err, exchange.Conflict) {
+		if _, err := h.broker.corrections.Rule(t.Context(), "register", c.ID, done); !exchange.Is(err, exchange.Conflict) {
 			t.Errorf("answered under another's fact: %v", err)
 		}
 		w.spoken()
-		if got := must[exchange.Correction](t)(w.sites[asker].broker.Correction(t.Context(), c.ID)); got.State != exchange.CorrectionAsked || got.Value != "divorced" {
+		if got := must[exchange.Correction](t)(w.sites[asker].broker.corrections.Get(t.Context(), c.ID)); got.State != exchange.CorrectionAsked || got.Value != "divorced" {
 			t.Errorf("the asker reads %+v", got)
 		}
-		must[exchange.Correction](t)(h.broker.AnswerCorrection(t.Context(), "register", c.ID, done))
+		must[exchange.Correction](t)(h.broker.corrections.Rule(t.Context(), "register", c.ID, done))
 		w.spoken()
-		if got := must[exchange.Correction](t)(w.sites[asker].broker.Correction(t.Context(), c.ID)); got.State != exchange.CorrectionDone {
+		if got := must[exchange.Correction](t)(w.sites[asker].broker.corrections.Get(t.Context(), c.ID)); got.State != exchange.CorrectionDone {
 			t.Errorf("answered again, the asker reads %+v", got)
 		}
 	})
@@ -373,10 +374,10 @@ func TestCorrectionWithoutDetail(t *testing.T) {
 		if late := w.seen(other); late.Late != 1 || late.State != exchange.CorrectionAsked {
 			t.Errorf("a third department sees %+v", late)
 		}
-		if _, err := b.AnswerCorrection(t.Context(), "register", c.ID, exchange.CorrectionRuling{State: exchange.CorrectionDone}); !exchange.Is(err, exchange.Invalid) {
+		if _, err := b.corrections.Rule(t.Context(), "register", c.ID, exchange.CorrectionRuling{State: exchange.CorrectionDone}); !exchange.Is(err, exchange.Invalid) {
 			t.Errorf("corrected, and nobody knows what: %v", err)
 		}
-		if _, err := b.AnswerCorrection(t.Context(), "register", c.ID, exchange.CorrectionRuling{State: exchange.CorrectionVoid}); err != nil {
+		if _, err := b.corrections.Rule(t.Context(), "register", c.ID, exchange.CorrectionRuling{State: exchange.CorrectionVoid}); err != nil {
 			t.Fatal(err)
 		}
 		if got := w.corrections(asker); len(got) != 1 || got[0].State != exchange.CorrectionVoid {
@@ -422,7 +423,7 @@ func TestCorrectionVoidedInTime(t *testing.T) {
 func (w *world) seen(dept exchange.Dept) exchange.Correction {
 	w.t.Helper()
 	w.delivered()
-	list := must[[]authority.Correction](w.t)(w.sites[dept].broker.LedgerCorrections(w.t.Context()))
+	list := must[[]authority.Correction](w.t)(w.sites[dept].broker.corrections.OnLedger(w.t.Context()))
 	if len(list) != 1 {
 		w.t.Fatalf("%d corrections", len(list))
 	}

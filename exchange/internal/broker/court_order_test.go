@@ -19,7 +19,7 @@ func (w *world) courtOrder() exchange.CourtOrderForm {
 	w.baseline("bases: [consent,", "courts: [zhujian]\nbases: [consent, legal_claim,")
 	w.publishRule("basis: [consent,", "basis: [consent, legal_claim,")
 	f := exchange.CourtOrderForm{Covered: w.form(5).Covered, Number: "执1号", Document: strings.Repeat("c7", 32)}
-	message := must[[]byte](w.t)(w.sites[asker].broker.Consents().CourtOrderToSign(w.t.Context(), f))
+	message := must[[]byte](w.t)(w.sites[asker].broker.consents.CourtOrderToSign(w.t.Context(), f))
 	for _, by := range []exchange.Operator{reviewer, boss} {
 		signature := must[gm.Signature](w.t)(w.engine.Sign(keys[by], message))
 		f.Signatures = append(f.Signatures, exchange.OfficerSignature{By: by, Value: signature.ASN1()})
@@ -29,7 +29,7 @@ func (w *world) courtOrder() exchange.CourtOrderForm {
 
 func (w *world) registerOrder(key string, f exchange.CourtOrderForm) exchange.AuthorityInfo {
 	w.t.Helper()
-	info, err := w.sites[asker].broker.Consents().RegisterCourtOrder(w.t.Context(), "counter", key, f)
+	info, err := w.sites[asker].broker.consents.RegisterCourtOrder(w.t.Context(), "counter", key, f)
 	w.ok(err)
 	return info
 }
@@ -116,7 +116,7 @@ func TestCourtOrderNoticeIsNeverOmitted(t *testing.T) {
 		if due := w.due(); len(due) != 1 || due[0].Basis != string(exchange.BasisLegalClaim) {
 			t.Fatalf("after a restore, a deferral and an erasure: %+v", due)
 		}
-		_, err = b.DeliverNotice(t.Context(), "counter", a.ID, exchange.Delivery{Channel: "post", At: w.now()})
+		_, err = b.notices.MarkDelivered(t.Context(), "counter", a.ID, exchange.Delivery{Channel: "post", At: w.now()})
 		w.ok(err)
 		w.wantRows(asker, map[string]int{"notice": 0})
 		w.wantDecided("recovered", id)

@@ -25,11 +25,12 @@ func TestDeceased(t *testing.T) {
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		a, h := w.sites[asker].broker, w.sites[holder].broker
 		w.publishRule("basis: [consent,", "basis: [deceased, consent,")
-		w.wantCodes(w.refused(must[exchange.AuthorityInfo](t)(a.RegisterDeceased(t.Context(), "counter", "unlisted", w.bereaved())).ID),
+		w.wantCodes(w.refused(must[exchange.AuthorityInfo](t)(a.consents.RegisterDeceased(t.Context(), "counter", "unlisted", w.bereaved())).ID),
 			exchange.DenyBaseline, exchange.DenyUnconfirmed)
 		w.baseline("bases: [consent,", "bases: [deceased, consent,")
 		register := func(key string) string {
-			info := must[exchange.AuthorityInfo](t)(a.RegisterDeceased(t.Context(), "counter", key, w.bereaved()))
+			info := must[exchange.AuthorityInfo](t)(a.consents.RegisterDeceased(t.Context(), "counter", key,
+				w.bereaved()))
 			if info.State != string(policy.StatePending) || info.Basis != string(exchange.BasisDeceased) {
 				t.Errorf("registered: %+v", info)
 			}
@@ -45,13 +46,14 @@ func TestDeceased(t *testing.T) {
 		if len(list) != 2 || list[0].Assurance != "D" || list[0].Subject != wife() || list[0].Deputy == nil || *list[0].Deputy != w.bereaved().Relative.Subject || !strings.Contains(list[0].Text, "近亲属") {
 			t.Fatalf("to be confirmed: %+v", list)
 		}
-		must[exchange.AuthorityInfo](t)(h.Confirm(t.Context(), "register", dead, exchange.Reply{Given: true, Channel: "register"}))
+		must[exchange.AuthorityInfo](t)(h.consents.Confirm(t.Context(), "register", dead, exchange.Reply{Given: true, Channel: "register"}))
 		w.wantCodes(w.refused(dead))
 		due := w.due()
 		if len(due) != 1 || due[0].Relative == nil || *due[0].Relative != w.bereaved().Relative.Subject || !strings.Contains(due[0].Text, "第四十九条") {
 			t.Errorf("%d notices: %+v", len(due), due)
 		}
-		must[exchange.AuthorityInfo](t)(h.Confirm(t.Context(), "register", alive, exchange.Reply{Channel: "register"}))
+		must[exchange.AuthorityInfo](t)(h.consents.Confirm(t.Context(), "register", alive,
+			exchange.Reply{Channel: "register"}))
 		if got := w.refused(alive); !slices.Contains(got, exchange.DenyNoAuthority) {
 			t.Errorf("she lives: %v", got)
 		}
@@ -61,7 +63,7 @@ func TestDeceased(t *testing.T) {
 		if list := w.inquiries(holder); len(list) != 1 || list[0].Assurance != "C3" {
 			t.Errorf("to be asked: %+v", list)
 		}
-		must[exchange.AuthorityInfo](t)(a.Withdraw(t.Context(), "counter", dead, atWindow, "relative-request"))
+		must[exchange.AuthorityInfo](t)(a.consents.Withdraw(t.Context(), "counter", dead, atWindow, "relative-request"))
 		w.wantCodes(w.refused(dead), exchange.DenyWithdrawn)
 		for name, spoil := range map[string]func(*exchange.DeceasedForm){
 			"a relative who could be real": func(f *exchange.DeceasedForm) {
@@ -74,7 +76,8 @@ func TestDeceased(t *testing.T) {
 			f := w.bereaved()
 			f.Subject = stranger() // nobody has said no about them
 			spoil(&f)
-			if _, err := a.RegisterDeceased(t.Context(), "counter", name, f); !exchange.Is(err, exchange.Invalid) {
+			if _, err := a.consents.RegisterDeceased(t.Context(), "counter", name, f); !exchange.Is(err,
+				exchange.Invalid) {
 				t.Errorf("%s: %v", name, err)
 			}
 		}

@@ -9,7 +9,7 @@ import (
 type deleter struct{ *Broker }
 
 func (b deleter) eraseDetail(a lifecycle.Access) error {
-	b.cfg.Crash("erase-before-body")
+	b.party.Crash("erase-before-body")
 	key := party.BodyKey(a.Entry.Author, a.Entry.ID)
 	if err := b.retention.end([][]byte{key}, b.party.Bodies.Set(key, nil), b.tables.named.Unset(key)); err != nil {
 		return err
@@ -21,21 +21,21 @@ func (b deleter) eraseDetail(a lifecycle.Access) error {
 }
 
 func (b deleter) erasePrepared(a lifecycle.Access) error {
-	if a.Entry.Access.Holder != b.cfg.Self {
+	if a.Entry.Access.Holder != b.party.Self {
 		return nil
 	}
 	return b.forgetPrepared(a.Entry.ID, a.Entry.Access, a.Request)
 }
 
 func (b deleter) eraseResponse(a lifecycle.Access) error {
-	if a.Entry.Access.Holder == b.cfg.Self || !a.Committed { // nothing was answered
+	if a.Entry.Access.Holder == b.party.Self || !a.Committed { // nothing was answered
 		return nil
 	}
 	return b.forgetAnswer(a.Entry.ID, a.Entry.Access, a.Request, true)
 }
 
 func (b deleter) eraseTasks(a lifecycle.Access) error {
-	if a.Entry.Access.Holder == b.cfg.Self || !a.Committed {
+	if a.Entry.Access.Holder == b.party.Self || !a.Committed {
 		return nil
 	}
 	return b.forgetTasks(a.Entry.ID)

@@ -21,7 +21,7 @@ func TestDeputies(t *testing.T) {
 		}
 		f := w.form(5)
 		f.Agent = by()
-		info := must[exchange.AuthorityInfo](t)(b.Register(t.Context(), "counter", "agent", f))
+		info := must[exchange.AuthorityInfo](t)(b.consents.Register(t.Context(), "counter", "agent", f))
 		if a := must[exchange.Answer](t)(w.askWith("a", question(info.ID))); a.Outcome != exchange.Allowed {
 			t.Errorf("by an agent: %v", a.Reasons)
 		}
@@ -29,12 +29,12 @@ func TestDeputies(t *testing.T) {
 			t.Errorf("%d notices: %+v", len(due), due)
 		}
 		f.Agent.Mandate.Items = []exchange.Item{"civil/divorce-record"}
-		if _, err := b.Register(t.Context(), "counter", "beyond", f); !exchange.Is(err, exchange.Invalid) {
+		if _, err := b.consents.Register(t.Context(), "counter", "beyond", f); !exchange.Is(err, exchange.Invalid) {
 			t.Errorf("beyond the mandate: %v", err)
 		}
 		f.Agent = by()
 		f.Agent.Subject.ID = agent.ID[:17] + string(exchange.CitizenCheck(agent.ID[:17]))
-		if _, err := b.Register(t.Context(), "counter", "real", f); exchange.AsError(err).Pointer != "/agent/subject/id" {
+		if _, err := b.consents.Register(t.Context(), "counter", "real", f); exchange.AsError(err).Pointer != "/agent/subject/id" {
 			t.Errorf("by somebody who could be real: %v", err)
 		}
 		firm := exchange.Subject{Kind: exchange.Organisation, ID: "11330100MB0000000X"}
@@ -42,7 +42,7 @@ func TestDeputies(t *testing.T) {
 			firm.ID = "11330100MB00000001"
 		}
 		f.Agent, f.Representative, f.Subject = nil, by(), firm
-		q := question(must[exchange.AuthorityInfo](t)(b.Register(t.Context(), "counter", "firm", f)).ID)
+		q := question(must[exchange.AuthorityInfo](t)(b.consents.Register(t.Context(), "counter", "firm", f)).ID)
 		q.Subject = firm
 		if a := must[exchange.Answer](t)(w.askWith("b", q)); a.Outcome != exchange.NoRecord || len(w.due()) != 1 {
 			t.Errorf("by a handler: %v %v, %d notices", a.Outcome, a.Reasons, len(w.due()))
@@ -50,7 +50,7 @@ func TestDeputies(t *testing.T) {
 		f = w.form(5)
 		f.Agent = by()
 		w.strict()
-		w.refused(must[exchange.AuthorityInfo](t)(b.Register(t.Context(), "counter", "unconfirmed", f)).ID)
+		w.refused(must[exchange.AuthorityInfo](t)(b.consents.Register(t.Context(), "counter", "unconfirmed", f)).ID)
 		blockedDeputy(t, w)
 	})
 }
@@ -70,7 +70,7 @@ func blockedDeputy(t *testing.T, w *world) {
 	if due, list := w.due(), w.inquiries(holder); len(due)+len(list) > 0 {
 		t.Errorf("while a register cannot tell: %+v, %+v", due, list)
 	}
-	owed, _, err := w.sites[asker].broker.UndeliveredNotices(t.Context(), exchange.Page{})
+	owed, _, err := w.sites[asker].broker.notices.Undelivered(t.Context(), exchange.Page{})
 	if err != nil || len(owed) != 1 || owed[0].Agent != nil || owed[0].Blocked {
 		t.Errorf("owed meanwhile: %+v, %v", owed, err)
 	}

@@ -67,7 +67,7 @@ func (b *Broker) Overdue(ctx context.Context, p exchange.Page) (list []exchange.
 	}
 	var page []found
 	from, _ := hex.DecodeString(p.Cursor) // of a malformed cursor, the part before the fault
-	err = b.overdue(from, b.cfg.Clock(), func(key []byte, until time.Time) error {
+	err = b.overdue(from, b.party.Clock(), func(key []byte, until time.Time) error {
 		if hex.EncodeToString(key) <= p.Cursor {
 			return nil
 		}
@@ -137,24 +137,24 @@ func (b *Broker) Dispose(ctx context.Context, system string,
 		}
 		changes = append(changes, b.disposals.Schedule(key, f.How))
 	}
-	b.cfg.Crash("disposal-before-certificate")
+	b.party.Crash("disposal-before-certificate")
 	if err := b.retention.end(keys, changes...); err != nil {
 		return c, err
 	}
 	b.disposals.Tell(ctx, keys)
 	b.party.Trace(ctx)
-	b.cfg.Log.Info("data disposed of", "system", system, "accesses", len(f.Accesses), "how", string(f.How))
-	return exchange.Certified{By: b.cfg.Clock().Add(certifyWithin)}, nil
+	b.party.Log.Info("data disposed of", "system", system, "accesses", len(f.Accesses), "how", string(f.How))
+	return exchange.Certified{By: b.party.Clock().Add(certifyWithin)}, nil
 }
 
 // CertifyLoop appends the certificates of disposals when their time has come, until ctx ends.
 func (b *Broker) CertifyLoop(ctx context.Context) {
-	b.queues.disposals.Every(ctx, b.cfg.Log, certifyEvery, "failed to record disposal certificates", b.certify)
+	b.queues.disposals.Every(ctx, b.party.Log, certifyEvery, "failed to record disposal certificates", b.certify)
 }
 
 // certify appends what is due in any order: after a stop that can be much at once.
 func (b *Broker) certify(ctx context.Context) error {
-	now := b.cfg.Clock()
+	now := b.party.Clock()
 	return b.queues.disposals.RunOnce(ctx, func(ctx context.Context, job stampedJob) error {
 		if err := b.disposals.Finish(job.Key); err != nil {
 			return err
@@ -173,7 +173,7 @@ var errNothingGot = errors.New("the entry is not a response to this department")
 // got returns the access at an index of the ledger, if this department was answered in it.
 func (b *Broker) got(at uint64) (holder exchange.Dept, id ledger.ID, err error) {
 	leaf, e, err := b.party.EntryAt(at)
-	if err == nil && (e.Access == nil || leaf.Result != ledger.Committed || e.Access.Requester != b.cfg.Self || e.Access.Outcome != exchange.Allowed) {
+	if err == nil && (e.Access == nil || leaf.Result != ledger.Committed || e.Access.Requester != b.party.Self || e.Access.Outcome != exchange.Allowed) {
 		err = errNothingGot
 	}
 	return e.Author, e.ID, err
@@ -198,30 +198,11 @@ func (b *Broker) isRetained(key []byte) (bool, error) {
 	return kept, err
 }
 
-// Disposals is the part of a Broker that makes disposals outlast a restore.
-type Disposals struct{ log *disposal.Log }
-
-// DisposalsOf returns that part.
-func DisposalsOf(b *Broker) Disposals { return Disposals{b.disposals} }
-
-// Receive stores or returns a requester's notes of its disposals.
-func (d Disposals) Receive(ctx context.Context, from exchange.Dept, message []byte) ([]byte, error) {
-	return d.log.Receive(ctx, from, message)
-}
-
-// Run exchanges notes with the holders until ctx ends.
-func (d Disposals) Run(ctx context.Context) { d.log.Run(ctx) }
-
-// Certified tells of a verified certificate that this department has written for its accesses to a holder.
-func (d Disposals) Certified(holder exchange.Dept, entries []ledger.ID) error {
-	return d.log.CertifiedHere(holder, entries)
-}
-
 // Disposed tells of a verified certificate about this department's data. It counts for what
 // its author got, and for nothing else.
 func (b *Broker) Disposed(by exchange.Dept, entries []ledger.ID) error {
 	for _, id := range entries {
-		key := party.BodyKey(b.cfg.Self, id)
+		key := party.BodyKey(b.party.Self, id)
 		_, kept, err := b.tables.retained.Get(key)
 		if err != nil {
 			return err
@@ -229,7 +210,7 @@ func (b *Broker) Disposed(by exchange.Dept, entries []ledger.ID) error {
 		if !kept { // a start may tell of a certificate again
 			continue
 		}
-		_, e, err := b.party.Access(b.cfg.Self, id)
+		_, e, err := b.party.Access(b.party.Self, id)
 		if err == nil && e.Access.Requester == by {
 			err = b.retention.end([][]byte{key}, b.expiry.disposed(e)...)
 		}

@@ -16,8 +16,8 @@ func TestDuty(t *testing.T) {
 		duty := func(article string) string {
 			t.Helper()
 			f := exchange.DutyForm{Covered: consent.Covered, Statutes: []exchange.Statute{{Act: "housing act", Article: article, Duty: "to verify the marriage"}}}
-			info := must[exchange.AuthorityInfo](t)(w.sites[asker].broker.RegisterDuty(t.Context(), "counter", article, f))
-			again := must[exchange.AuthorityInfo](t)(w.sites[asker].broker.RegisterDuty(t.Context(), "counter", article, f))
+			info := must[exchange.AuthorityInfo](t)(w.sites[asker].broker.consents.RegisterDuty(t.Context(), "counter", article, f))
+			again := must[exchange.AuthorityInfo](t)(w.sites[asker].broker.consents.RegisterDuty(t.Context(), "counter", article, f))
 			if info.Basis != string(exchange.BasisStatutoryDuty) || again.ID != info.ID {
 				t.Errorf("%+v, and again %+v", info, again)
 			}

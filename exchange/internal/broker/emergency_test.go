@@ -28,7 +28,7 @@ func (w *world) urgent(incident exchange.Case) exchange.EmergencyForm {
 }
 
 func (w *world) declare(f exchange.EmergencyForm) (exchange.AuthorityInfo, error) {
-	return w.sites[asker].broker.Declare(w.t.Context(), "counter", rand.Text(), f)
+	return w.sites[asker].broker.consents.DeclareEmergency(w.t.Context(), "counter", rand.Text(), f)
 }
 
 // urgently asks on an emergency and returns why it is denied; nil when it is not.
@@ -58,7 +58,7 @@ func verdict(t *testing.T, id string, v authority.Verdict) ledger.FactChange {
 func (w *world) review(t *testing.T, by exchange.Dept, c ledger.FactChange) ledger.Result {
 	t.Helper()
 	b := w.sites[by].broker
-	placed := must[ledger.Placed](t)(b.cfg.Ledger.Append(t.Context(), b.party.FactEntry(c)))
+	placed := must[ledger.Placed](t)(b.party.Ledger.Append(t.Context(), b.party.FactEntry(c)))
 	w.delivered()
 	return placed.Result
 }
@@ -82,7 +82,7 @@ func TestEmergency(t *testing.T) {
 		if got := codesIn(a.Reasons); !slices.Equal(got, []exchange.Code{exchange.DenyAuthScope}) {
 			t.Errorf("a field more: %v", got)
 		}
-		list := must[[]authority.Emergency](t)(w.sites[other].broker.Emergencies(t.Context()))
+		list := must[[]authority.Emergency](t)(w.sites[other].broker.consents.Emergencies(t.Context()))
 		if len(list) != 1 || list[0].ID != info.ID || list[0].Grantee != asker || list[0].Provider != holder || list[0].Reads != 1 {
 			t.Errorf("a third department sees %+v", list)
 		}
@@ -102,7 +102,7 @@ func TestNoticeAfterEmergency(t *testing.T) {
 		if denied := w.urgently(info.ID, wife()); denied != nil {
 			t.Fatalf("denied because of %v", denied)
 		}
-		list, _, err := w.sites[asker].broker.UndeliveredNotices(t.Context(), exchange.Page{})
+		list, _, err := w.sites[asker].broker.notices.Undelivered(t.Context(), exchange.Page{})
 		w.ok(err)
 		if len(list) != 1 || list[0].State != exchange.NoticeDeferred || list[0].Due.Unix() != f.NotAfter.Unix() || len(w.due()) != 0 {
 			t.Fatalf("while it lasts: %+v", list)
@@ -134,7 +134,7 @@ func TestRefusedEmergencies(t *testing.T) {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
-		if list := must[[]authority.Emergency](t)(w.sites[asker].broker.Emergencies(t.Context())); len(list) > 0 {
+		if list := must[[]authority.Emergency](t)(w.sites[asker].broker.consents.Emergencies(t.Context())); len(list) > 0 {
 			t.Errorf("%+v", list)
 		}
 	})
@@ -160,15 +160,16 @@ func TestDeclareFaults(t *testing.T) {
 					form, b := w.urgent("120-1"), w.sites[asker].broker
 					for range 3 {
 						ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
-						_, _ = b.Declare(ctx, "counter", "k", form)
+						_, _ = b.consents.DeclareEmergency(ctx, "counter", "k", form)
 						cancel()
 					}
 					w.deliverLate()
-					info := must[exchange.AuthorityInfo](t)(b.Declare(t.Context(), "counter", "k", form))
+					info := must[exchange.AuthorityInfo](t)(b.consents.DeclareEmergency(t.Context(), "counter", "k",
+						form))
 					if denied := w.urgently(info.ID, wife()); denied != nil {
 						t.Errorf("denied because of %v", denied)
 					}
-					if list := must[[]authority.Emergency](t)(b.Emergencies(t.Context())); len(list) != 1 {
+					if list := must[[]authority.Emergency](t)(b.consents.Emergencies(t.Context())); len(list) != 1 {
 						t.Errorf("%d emergencies", len(list))
 					}
 				})
@@ -237,7 +238,7 @@ func (w *world) forge(f exchange.EmergencyForm, change func(*authority.Record, *
 	w.t.Helper()
 	b := w.sites[asker].broker
 	id := ledger.NewID()
-	salt := must[gm.Digest](w.t)(b.cfg.Keys.LocalTag("incident", []byte(string(f.Provider)+"\x00"+string(f.Incident)+"\x00"+party.SubjectKey(f.Subject))))
+	salt := must[gm.Digest](w.t)(b.party.Keys.LocalTag("incident", []byte(string(f.Provider)+"\x00"+string(f.Incident)+"\x00"+party.SubjectKey(f.Subject))))
 	officer, second := b.party.OperatorProof(f.Officer, false), b.party.OperatorProof(f.Second, true)
 	record := must[authority.Record](w.t)(authority.FromEmergency(id, asker, f, officer.Ticket(), second.Ticket(), salt, profile.CN(), w.now()))
 	shown := ledger.FactChange{Type: ledger.FactEmergency, Key: id.String(), Action: ledger.Set, Provider: holder, Grantee: asker,

@@ -51,7 +51,7 @@ func (b *Broker) EraseLoop(ctx context.Context) {
 		}
 		return b.erased
 	}
-	jobs.WhileBusy(ctx, b.cfg.Log, eraseEvery, "failed to delete erased details", idle, b.erasePending)
+	jobs.WhileBusy(ctx, b.party.Log, eraseEvery, "failed to delete erased details", idle, b.erasePending)
 }
 
 func (b *Broker) erasePending(ctx context.Context) error {
@@ -97,7 +97,7 @@ func (b *Broker) Forget(holder exchange.Dept, id ledger.ID) error {
 	if err != nil {
 		return err
 	}
-	if entry.Access.Holder != b.cfg.Self && entry.Access.Requester != b.cfg.Self {
+	if entry.Access.Holder != b.party.Self && entry.Access.Requester != b.party.Self {
 		return nil
 	}
 	sealed, kept, err := b.party.Bodies.Get(party.BodyKey(holder, id))
@@ -170,7 +170,7 @@ func (b *Broker) forgetAnswer(id ledger.ID, a *ledger.Access, msg []byte, withNo
 		}
 	}
 	defer b.notices.Lock(request)()
-	b.cfg.Crash("erase-before-answer")
+	b.party.Crash("erase-before-answer")
 	gone := b.tables.unsetAnswer(request)
 	was, _, err := b.tables.answers.Get(request[:])
 	if err != nil {
@@ -217,7 +217,7 @@ func (b *Broker) askedAs(id ledger.ID, a *ledger.Access, msg []byte) (key []byte
 	// Anybody can copy the digest of a request into an entry of its own and erase that.
 	key, q, err := b.tables.requests.Find(func(v *storedRequest) bool {
 		q, err := party.ReadUnverified(v.Request)
-		return err == nil && q.Holder == a.Holder && grounds.Digest(b.cfg.Engine, v.Request) == a.Request
+		return err == nil && q.Holder == a.Holder && grounds.Digest(b.party.Engine, v.Request) == a.Request
 	})
 	if key != nil {
 		request = q.ID

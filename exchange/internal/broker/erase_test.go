@@ -109,7 +109,7 @@ func TestErasedEverywhere(t *testing.T) {
 				w.erase(asker, entry)
 				// From the entry on nobody is told, be the detail deleted already or not.
 				for _, dept := range []exchange.Dept{holder, asker} {
-					if _, ok, err := w.sites[dept].broker.Body(holder, entry); ok || err != nil {
+					if _, ok, err := w.sites[dept].broker.party.Body(holder, entry); ok || err != nil {
 						t.Errorf("%s discloses an erased detail: %v", dept, err)
 					}
 				}
@@ -216,7 +216,7 @@ func TestErasureSurvives(t *testing.T) {
 			s.store.setFault(func(string) (bool, bool) { defer func() { first = false }(); return first, false })
 		},
 		"keys away": func(_ *world, s *site, _ ledger.ID) {
-			s.reconfigure(func(c *Config) {
+			s.reconfigure(func(c *siteConfig) {
 				c.Keys, c.Openers = keysAway{c.Keys},
 					func() []party.Opener { return nil }
 			})
@@ -306,7 +306,7 @@ func TestOthersStay(t *testing.T) {
 		if d := cmp.Diff(second, again); d != "" {
 			t.Errorf("the other answer (-before +after):\n%s", d)
 		}
-		if _, ok, err := w.sites[holder].broker.Body(holder, entryOf(t, second)); !ok || err != nil {
+		if _, ok, err := w.sites[holder].broker.party.Body(holder, entryOf(t, second)); !ok || err != nil {
 			t.Errorf("the other detail: %v, %v", ok, err)
 		}
 	})

@@ -13,11 +13,7 @@ import (
 // before the broker serves requests.
 func (b *Broker) JournalTo(j event.Committer) []event.Scanner {
 	b.party.Journal, b.party.Asker = j, b.tables.asker
-	return append(b.consents.DueEvents(),
-		event.Scanner{Name: "lapses", Step: b.lapses.step},
-		event.Scanner{Name: "disposals", Step: disposalEvents{b}.step},
-		b.notices.DueEvents(),
-		b.corrections.OverdueEvents())
+	return []event.Scanner{{Name: "lapses", Step: b.lapses.step}, {Name: "disposals", Step: disposalEvents{b}.step}}
 }
 
 // asker returns the system that received a response, or nobody once the response is gone.

@@ -41,7 +41,7 @@ func (w *world) selection() verify.Selection {
 			continue
 		}
 		s.Proofs = append(s.Proofs, must[exchange.LedgerProof](w.t)(l.Proof(w.t.Context(), index)))
-		raw, ok, err := b.Body(holder, e.ID)
+		raw, ok, err := b.party.Body(holder, e.ID)
 		w.ok(err)
 		if lied, told := w.told[e.Access.Body]; told {
 			raw, ok = lied, true

@@ -54,7 +54,8 @@ func TestRecordsOfAnExchangeExpire(t *testing.T) {
 		c.play(t, func(t *testing.T, w *world) {
 			w.migrate()
 			b, form := w.sites[asker].broker, w.form(5)
-			q := question(must[exchange.AuthorityInfo](t)(b.Register(t.Context(), "counter", "consent", form)).ID)
+			q := question(must[exchange.AuthorityInfo](t)(b.consents.Register(t.Context(), "counter", "consent",
+				form)).ID)
 			allowed := must[exchange.Answer](t)(w.askWith("allowed", q))
 			denied := must[exchange.Answer](t)(w.askWith("denied", question("")))
 			if upgraded {
@@ -77,7 +78,8 @@ func TestRecordsOfAnExchangeExpire(t *testing.T) {
 			if _, err := b.Answered(t.Context(), "counter", denied.ID); !exchange.Is(err, exchange.NotFound) {
 				t.Errorf("an expired denial: %v", err)
 			}
-			if _, err := b.Register(t.Context(), "counter", "consent", form); !exchange.Is(err, exchange.Invalid) {
+			if _, err := b.consents.Register(t.Context(), "counter", "consent", form); !exchange.Is(err,
+				exchange.Invalid) {
 				t.Errorf("registration with an expired key: %v", err)
 			}
 
@@ -105,7 +107,7 @@ func TestKeyOutlastsItsLegalBasis(t *testing.T) {
 		w.migrate()
 		b, form := w.sites[asker].broker, w.form(5)
 		form.NotAfter = w.now().Add(29 * oneDay)
-		q := question(must[exchange.AuthorityInfo](t)(b.Register(t.Context(), "counter", "consent", form)).ID)
+		q := question(must[exchange.AuthorityInfo](t)(b.consents.Register(t.Context(), "counter", "consent", form)).ID)
 		a := must[exchange.Answer](t)(w.askWith("once", q))
 		must[exchange.Certified](t)(b.Dispose(t.Context(), "counter",
 			exchange.DisposalForm{Accesses: []uint64{a.Receipt.Index}, How: exchange.Destroyed}))
@@ -185,7 +187,7 @@ func TestFollowUpChecksAreCountedUntilTheyExpire(t *testing.T) {
 			{oneDay, consent.Unheard{All: 1, Late: 1}},
 			{25 * oneDay, consent.Unheard{All: 1, Late: 1}}, {oneDay, consent.Unheard{}}} {
 			w.pass(step.after)
-			if got := must[NoticeStats](t)(w.sites[holder].broker.NoticeStats(t.Context())).Unheard; got != step.want {
+			if got := countNotices(t, w.sites[holder].broker).Unheard; got != step.want {
 				t.Errorf("at %v: %+v, want %+v", w.now(), got, step.want)
 			}
 		}

@@ -22,7 +22,8 @@ func TestFilesGo(t *testing.T) {
 		w.licences(scanned)
 		b := w.sites[holder].broker
 		place := func(content []byte, p exchange.Part) {
-			w.ok(b.PlacePart(exchange.PartForm{Subject: wife(), Item: marriage, Part: p}, bytes.NewReader(content)))
+			w.ok(b.licences.StoreFile(exchange.PartForm{Subject: wife(), Item: marriage, Part: p},
+				bytes.NewReader(content)))
 		}
 		issue := func(p exchange.Part, serial, replaces string, until time.Time) exchange.Licence {
 			f := licenceForm(serial, "married")
@@ -81,7 +82,7 @@ func TestFileWithChangedSeal(t *testing.T) {
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		w.licences(scanned)
 		site := w.sites[holder]
-		err := site.broker.PlacePart(exchange.PartForm{Subject: wife(), Item: marriage, Part: file},
+		err := site.broker.licences.StoreFile(exchange.PartForm{Subject: wife(), Item: marriage, Part: file},
 			bytes.NewReader(doc.Zip()))
 		if _, gone := site.source.Piece(wife(), marriage, file, 0); !exchange.Is(err, exchange.Invalid) || gone == nil {
 			t.Errorf("upload: %v; read: %v", err, gone)
@@ -89,8 +90,8 @@ func TestFileWithChangedSeal(t *testing.T) {
 		w.ok(site.source.PlacePart(wife(), marriage, file, bytes.NewReader(doc.Zip()))) // as an earlier release did
 		f := licenceForm("A1", "married")
 		f.Fields[2].Value = file.String()
-		_, err = site.broker.IssueLicence(t.Context(), "counter", f)
-		for _, err := range []error{err, site.broker.CheckLicence(t.Context(), f)} {
+		_, err = site.broker.licences.Issue(t.Context(), "counter", f)
+		for _, err := range []error{err, site.broker.licences.Check(t.Context(), f)} {
 			if err == nil || exchange.AsError(err).Pointer != "/fields/2" || exchange.AsError(err).Op != "seal.Verify" {
 				t.Errorf("issue: %v", err)
 			}

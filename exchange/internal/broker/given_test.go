@@ -19,15 +19,17 @@ func TestGiven(t *testing.T) {
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		w.withUnits()
 		duty := exchange.DutyForm{Covered: w.form(1).Covered, Statutes: []exchange.Statute{{Act: "an act", Article: "Art. 7", Duty: "to verify"}}}
-		must[exchange.AuthorityInfo](t)(w.sites[asker].broker.RegisterDuty(t.Context(), "counter", "duty", duty))
+		must[exchange.AuthorityInfo](t)(w.sites[asker].broker.consents.RegisterDuty(t.Context(), "counter", "duty",
+			duty))
 		strangers := w.form(1)
 		strangers.Subject = stranger()
-		must[exchange.AuthorityInfo](t)(w.sites[asker].broker.Register(t.Context(), "counter", "stranger", strangers))
+		must[exchange.AuthorityInfo](t)(w.sites[asker].broker.consents.Register(t.Context(), "counter", "stranger",
+			strangers))
 		first, towns, gone := w.consent(2), w.consentFor(town, 3), w.consent(4)
 		w.withdrawBy(asker, gone)
 		w.sites[asker].restart()
 		find := func(at exchange.Dept, q exchange.GivenSearch) (ids []string, err error) {
-			list, err := w.sites[at].broker.Given(t.Context(), "counter", q)
+			list, err := w.sites[at].broker.consents.SearchConsents(t.Context(), "counter", q)
 			for _, g := range list {
 				f := w.form(1)
 				if g.Provider != holder || g.State != "active" || cmp.Diff(f.Views, g.Views) != "" || g.Case != f.Case || g.Matter != f.Matter || !slices.Equal(g.Purposes, f.Purposes) {
@@ -60,7 +62,7 @@ func TestGiven(t *testing.T) {
 		if len(list) != seen+1 {
 			t.Fatalf("%d viewings on the ledger, want %d", len(list), seen+1)
 		}
-		v := must[exchange.Viewing](t)(w.sites[asker].broker.Viewed(list[seen].ID, exchange.Viewing{}))
+		v := must[exchange.Viewing](t)(w.sites[asker].broker.views.Describe(list[seen].ID, exchange.Viewing{}))
 		if v.By != "counter" || v.For["officer"] != string(handler) || v.For["person"] == "" || list[seen].View.Rows != 2 {
 			t.Errorf("on record is %+v", v)
 		}
@@ -85,7 +87,7 @@ func TestGiven(t *testing.T) {
 			t.Errorf("the person themselves finds %v, want %v", ids, all)
 		}
 		list = w.viewings(asker)
-		if v := must[exchange.Viewing](t)(w.sites[asker].broker.Viewed(list[len(list)-1].ID, exchange.Viewing{})); v.For["consents"] != "authenticated" || v.For["evidence"] != "e1 e2" || v.For["person"] == "" {
+		if v := must[exchange.Viewing](t)(w.sites[asker].broker.views.Describe(list[len(list)-1].ID, exchange.Viewing{})); v.For["consents"] != "authenticated" || v.For["evidence"] != "e1 e2" || v.For["person"] == "" {
 			t.Errorf("on record is %+v", v)
 		}
 		if ids := must[[]string](t)(find(holder, self)); len(ids) > 0 {

@@ -18,11 +18,11 @@ func TestWhoHasHeard(t *testing.T) {
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		b := w.sites[asker].broker
 		withdraw := func(from exchange.Heard, id string) error {
-			_, err := b.Withdraw(t.Context(), "counter", id, from, "x")
+			_, err := b.consents.Withdraw(t.Context(), "counter", id, from, "x")
 			return err
 		}
 		narrow := func(from exchange.Heard, id string) error {
-			_, err := b.Narrow(t.Context(), "counter", id, from, oneField())
+			_, err := b.consents.Narrow(t.Context(), "counter", id, from, oneField())
 			return err
 		}
 		for done, do := range map[string]func(exchange.Heard, string) error{"withdrawn": withdraw, "narrowed": narrow} {
@@ -44,7 +44,7 @@ func TestWhoHasHeard(t *testing.T) {
 			if len(list) != before+1 {
 				t.Fatalf("%s: %d viewings, %d before", done, len(list), before)
 			}
-			v := must[exchange.Viewing](t)(b.Viewed(list[before].ID, exchange.Viewing{}))
+			v := must[exchange.Viewing](t)(b.views.Describe(list[before].ID, exchange.Viewing{}))
 			if v.By != "counter" || v.For["officer"] != string(handler) || v.For["authority"] != id || v.For["done"] != done || v.For["person"] != "" {
 				t.Errorf("on record is %+v", v)
 			}

@@ -60,7 +60,7 @@ func TestNodeThatIsBehindDecidesNothing(t *testing.T) {
 	t.Run("cut off for lack of its keys", func(t *testing.T) {
 		c.play(t, func(t *testing.T, w *world) {
 			q := question(w.consent(1))
-			w.sites[holder].reconfigure(func(cfg *Config) {
+			w.sites[holder].reconfigure(func(cfg *siteConfig) {
 				cfg.Keys = tagsAway{cfg.Keys}
 				cfg.CatchUp = func(context.Context) error {
 					return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum}

@@ -17,11 +17,11 @@ func TestLapsing(t *testing.T) {
 		b := w.sites[holder].broker
 		want := func(when string, soon, ended int64) {
 			t.Helper()
-			s, e, err := b.LapseStats()
+			s, e, err := b.licences.ExpiryStats()
 			if s != soon || e != ended || err != nil {
 				t.Errorf("%s: %d end soon and %d have ended, want %d and %d: %v", when, s, e, soon, ended, err)
 			}
-			if list, more, err := b.Lapsing(); int64(len(list)) != soon+ended || more || err != nil {
+			if list, more, err := b.licences.Expiring(); int64(len(list)) != soon+ended || more || err != nil {
 				t.Errorf("%s: %d are listed: %v", when, len(list), err)
 			}
 		}
@@ -41,7 +41,7 @@ func TestLapsing(t *testing.T) {
 		want("ended, and nobody has asked since", 0, 0)
 		ask()
 		want("ended", 0, 1)
-		if list, _, err := b.Lapsing(); err != nil || list[0].ID != first.ID || list[0].State != exchange.LicenceExpired || !list[0].Asked.Equal(w.now()) {
+		if list, _, err := b.licences.Expiring(); err != nil || list[0].ID != first.ID || list[0].State != exchange.LicenceExpired || !list[0].Asked.Equal(w.now()) {
 			t.Errorf("%+v, %v", list, err)
 		}
 		f.Replaces, f.ValidTo = first.ID, w.now().Add(365*24*time.Hour)

@@ -35,7 +35,7 @@ func (b *Broker) Lapsed(ctx context.Context, system string, p exchange.Page) (li
 	}
 	issuers := map[exchange.Dept]grounds.Standings{}
 	var now time.Time
-	if err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
+	if err := b.party.Ledger.Read(ctx, func(v *ledger.View) error {
 		now = v.Now()
 		for _, f := range v.All(ledger.FactStatus) {
 			// Of a department that does not say, nothing is known to have lapsed.

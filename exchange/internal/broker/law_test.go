@@ -25,7 +25,7 @@ func TestForeignLaw(t *testing.T) {
 		if got.Outcome != exchange.Refused || !slices.Contains(codesIn(got.Reasons), exchange.DenyUndetermined) || w.sites[holder].source.opened() > 0 {
 			t.Errorf("%v because of %v", got.Outcome, got.Reasons)
 		}
-		if _, err := w.sites[asker].broker.Register(t.Context(), "system", "another", w.form(5)); !exchange.Is(err, exchange.Unavailable) {
+		if _, err := w.sites[asker].broker.consents.Register(t.Context(), "system", "another", w.form(5)); !exchange.Is(err, exchange.Unavailable) {
 			t.Errorf("registered: %v", err)
 		}
 	})

@@ -53,12 +53,12 @@ func licenceForm(serial string, status string) exchange.LicenceForm {
 
 func (w *world) issueLicence(f exchange.LicenceForm) exchange.Licence {
 	w.t.Helper()
-	return must[exchange.Licence](w.t)(w.sites[holder].broker.IssueLicence(w.t.Context(), "register", f))
+	return must[exchange.Licence](w.t)(w.sites[holder].broker.licences.Issue(w.t.Context(), "register", f))
 }
 
 func (w *world) changeLicence(id string, to exchange.LicenceState) exchange.Licence {
 	w.t.Helper()
-	return must[exchange.Licence](w.t)(w.sites[holder].broker.ChangeLicence(w.t.Context(), "register", exchange.LicenceChange{ID: id, State: to, Reason: "court-order"}))
+	return must[exchange.Licence](w.t)(w.sites[holder].broker.licences.Change(w.t.Context(), "register", exchange.LicenceChange{ID: id, State: to, Reason: "court-order"}))
 }
 
 // lapsed lists the answers about licences that do not count any more, by what became of each.
@@ -144,7 +144,7 @@ func TestLicence(t *testing.T) {
 		ask("revoked", exchange.LicenceRevoked)
 		w.issueLicence(licenceForm("A2", "married"))
 		ask("a new one", exchange.LicenceValid)
-		if l, err := w.sites[holder].broker.Licence(t.Context(), second.ID); !exchange.Is(err, exchange.Conflict) {
+		if l, err := w.sites[holder].broker.licences.Get(t.Context(), second.ID); !exchange.Is(err, exchange.Conflict) {
 			t.Errorf("the revoked licence is shown as %+v, %v", l, err)
 		}
 	})
@@ -165,7 +165,7 @@ func TestLicenceSteps(t *testing.T) {
 		issue := func(change func(f *exchange.LicenceForm)) error {
 			f := licenceForm("A1", "married")
 			change(&f)
-			_, err := b.IssueLicence(t.Context(), "register", f)
+			_, err := b.licences.Issue(t.Context(), "register", f)
 			return err
 		}
 		refused("an item that is no licence", exchange.CodeUnknownItem, issue(func(*exchange.LicenceForm) {}))
@@ -186,14 +186,14 @@ func TestLicenceSteps(t *testing.T) {
 		refused("another's number", exchange.CodeLicence, issue(func(f *exchange.LicenceForm) { f.Subject = stranger() }))
 		w.changeLicence(first.ID, exchange.LicenceRevoked)
 		change := func(id string, to exchange.LicenceState) error {
-			_, err := b.ChangeLicence(t.Context(), "register", exchange.LicenceChange{ID: id, State: to, Reason: "error"})
+			_, err := b.licences.Change(t.Context(), "register", exchange.LicenceChange{ID: id, State: to, Reason: "error"})
 			return err
 		}
 		refused("back from the dead", exchange.CodeLicence, change(first.ID, exchange.LicenceValid))
 		refused("under the same number", exchange.CodeLicence, issue(func(f *exchange.LicenceForm) { f.Fields[0].Value = "divorced" }))
 		refused("the next version of a revoked one", exchange.CodeLicence, issue(func(f *exchange.LicenceForm) { f.Replaces = first.ID }))
 		refused("another department's", exchange.CodeNotFound, func() error {
-			_, err := w.sites[asker].broker.ChangeLicence(t.Context(), "counter", exchange.LicenceChange{ID: first.ID, State: exchange.LicenceSuspended, Reason: "error"})
+			_, err := w.sites[asker].broker.licences.Change(t.Context(), "counter", exchange.LicenceChange{ID: first.ID, State: exchange.LicenceSuspended, Reason: "error"})
 			return err
 		}())
 		next, _ := exchange.ParseECertID(first.ID)
@@ -213,7 +213,7 @@ func TestOneSerialNumber(t *testing.T) {
 			all.Go(func() {
 				f := licenceForm("A1", "married")
 				f.Subject = s
-				_, errs[i] = w.sites[holder].broker.IssueLicence(t.Context(), "register", f)
+				_, errs[i] = w.sites[holder].broker.licences.Issue(t.Context(), "register", f)
 			})
 		}
 		all.Wait()
@@ -246,7 +246,7 @@ func TestLicenceSurvivesStops(t *testing.T) {
 							t.Error("the node did not stop")
 						}
 					}()
-					_, _ = s.broker.IssueLicence(t.Context(), "register", next) // it does not return
+					_, _ = s.broker.licences.Issue(t.Context(), "register", next) // it does not return
 				}()
 				s.restart()
 				w.ok(s.broker.licences.CommitPending(t.Context()))
@@ -340,7 +340,7 @@ func TestLicenceAfterARestore(t *testing.T) {
 				w.changeLicence(first.ID, since)
 			}
 			s.store.rows[store.KindLicence] = backup
-			if l := must[exchange.Licence](t)(s.broker.Licence(t.Context(), first.ID)); l.State != since {
+			if l := must[exchange.Licence](t)(s.broker.licences.Get(t.Context(), first.ID)); l.State != since {
 				t.Errorf("%s, and shown as %s", since, l.State)
 			}
 			shown := &licence.Ref{Material: must[ledger.ID](t)(ledger.ParseID(first.Material))}
@@ -348,8 +348,8 @@ func TestLicenceAfterARestore(t *testing.T) {
 			if since == exchange.LicenceValid {
 				want = w.changeLicence(first.ID, exchange.LicenceSuspended).State
 			} else {
-				_, resumed := s.broker.ChangeLicence(t.Context(), "register", exchange.LicenceChange{ID: first.ID, State: exchange.LicenceValid, Reason: "court-order"})
-				_, followed := s.broker.IssueLicence(t.Context(), "register", next)
+				_, resumed := s.broker.licences.Change(t.Context(), "register", exchange.LicenceChange{ID: first.ID, State: exchange.LicenceValid, Reason: "court-order"})
+				_, followed := s.broker.licences.Issue(t.Context(), "register", next)
 				if !exchange.Is(resumed, exchange.Conflict) || !exchange.Is(followed, exchange.Conflict) {
 					t.Fatalf("%s, and resumed: %v, followed: %v", since, resumed, followed)
 				}
@@ -372,7 +372,7 @@ func TestLicenceWhileCutOff(t *testing.T) {
 		b, l := w.sites[holder].broker, w.issueLicence(licenceForm("A1", "married"))
 		w.changeLicence(l.ID, exchange.LicenceSuspended)
 		b.party.CatchUp = func(context.Context) error { return &exchange.Error{Kind: exchange.Unavailable} }
-		if _, err := b.ChangeLicence(t.Context(), "register", exchange.LicenceChange{ID: l.ID, State: exchange.LicenceSuspended, Reason: "court-order"}); !exchange.Is(err, exchange.Unavailable) {
+		if _, err := b.licences.Change(t.Context(), "register", exchange.LicenceChange{ID: l.ID, State: exchange.LicenceSuspended, Reason: "court-order"}); !exchange.Is(err, exchange.Unavailable) {
 			t.Error(err)
 		}
 	})

@@ -60,7 +60,7 @@ func (l *life) ask(t *rapid.T, fields int) {
 // narrow proposes how many fields it shall cover, and how many reads.
 func (l *life) narrow(t *rapid.T, fields, reads int) {
 	f := l.w.form(1)
-	_, err := l.w.sites[asker].broker.Narrow(l.w.t.Context(), "counter", l.id, atWindow, exchange.Narrowing{Views: f.Views[:fields], MaxReads: uint32(reads)})
+	_, err := l.w.sites[asker].broker.consents.Narrow(l.w.t.Context(), "counter", l.id, atWindow, exchange.Narrowing{Views: f.Views[:fields], MaxReads: uint32(reads)})
 	over := l.withdrawn || l.said == exchange.Disowned || l.state() == policy.StateExpired
 	if wider := fields > l.fields || reads > l.max; (err == nil) == (wider || over) {
 		t.Fatalf("%s, from %d fields and %d reads to %d and %d: %v", l.state(), l.fields, l.max, fields, reads, err)
@@ -72,7 +72,7 @@ func (l *life) narrow(t *rapid.T, fields, reads int) {
 
 // tell has the person say to the holder whether the consent is theirs. The first word counts.
 func (l *life) tell(t *rapid.T, said string) {
-	_, err := l.w.sites[holder].broker.Confirm(l.w.t.Context(), "post", l.id, exchange.Reply{Given: said == exchange.Confirmed, Channel: "sms"})
+	_, err := l.w.sites[holder].broker.consents.Confirm(l.w.t.Context(), "post", l.id, exchange.Reply{Given: said == exchange.Confirmed, Channel: "sms"})
 	if may := l.asked && (l.said == "" || l.said == said); (err == nil) != may {
 		t.Fatalf("the person says that it is %s, and has said %q: %v", said, l.said, err)
 	}
@@ -82,7 +82,7 @@ func (l *life) tell(t *rapid.T, said string) {
 }
 
 func (l *life) withdraw(t *rapid.T, by exchange.Dept) {
-	if _, err := l.w.sites[by].broker.Withdraw(l.w.t.Context(), "counter", l.id, atWindow, "changed-my-mind"); err != nil {
+	if _, err := l.w.sites[by].broker.consents.Withdraw(l.w.t.Context(), "counter", l.id, atWindow, "changed-my-mind"); err != nil {
 		t.Fatal(err)
 	}
 	l.withdrawn = true
@@ -101,7 +101,7 @@ func TestLifeOfAConsent(t *testing.T) {
 			f := w.form(3)
 			f.Evidence = []string{w.newScan()}
 			f.Case, f.NotAfter = exchange.Case(fmt.Sprint("ZJ-LIFE-", n)), w.now().Add(3*time.Hour)
-			info, err := w.sites[asker].broker.Register(w.t.Context(), "counter", string(f.Case), f)
+			info, err := w.sites[asker].broker.consents.Register(w.t.Context(), "counter", string(f.Case), f)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -122,7 +122,7 @@ func TestLifeOfAConsent(t *testing.T) {
 			for _, event := range rapid.SliceOfN(rapid.SampledFrom(slices.Sorted(maps.Keys(happens))), 1, 10).Draw(t, "events") {
 				happens[event](t)
 				w.delivered() // what the holder was told
-				if info, err := w.sites[asker].broker.Authority(w.t.Context(), l.id); err != nil || info.State != string(l.state()) {
+				if info, err := w.sites[asker].broker.consents.Status(w.t.Context(), l.id); err != nil || info.State != string(l.state()) {
 					t.Fatalf("after %s it is %s, want %s, %v", event, info.State, l.state(), err)
 				}
 			}

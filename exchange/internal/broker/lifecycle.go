@@ -1,28 +1,21 @@
 package broker
 
 import (
-	"context"
 	"time"
 
 	"xinqiao/exchange/internal/core/lifecycle"
-	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/exchange/lang"
 )
 
 // forgetEvery bounds how long a record outlives its expiry, by the node's clock.
 const forgetEvery = time.Minute
 
-// registerOwners registers the records of the broker and of the components that it builds.
+// registerOwners registers the broker's records.
 func registerOwners(b *Broker) {
 	r := &b.party.Lifecycle
 	r.Add(detailsOwner(b))
 	r.Add(requesterOwners(b)...)
 	r.Add(holderOwners(b)...)
-	r.Add(b.disposals.Owner(), b.notices.Owner(), b.views.Owner(), b.deliveries.Owner())
-	r.Add(b.corrections.Owners()...)
-	r.Add(b.consents.Owners()...)
-	r.Add(b.licences.Owner(recovery.HoldItem, recovery.HoldIssuing))
-	r.Add(b.rolls.Owner(RollsOf(b).erase), b.recovery.Owner())
 }
 
 // detailsOwner erases a detail last: until it has, the whole erasure is repeated.
@@ -101,9 +94,4 @@ func holderOwners(b *Broker) []lifecycle.Owner {
 		Every:          forgetEvery,
 		ExpiresOffline: true,
 	}}
-}
-
-// ForgetLoop deletes expired records and files until ctx ends.
-func (b *Broker) ForgetLoop(ctx context.Context) {
-	b.party.Lifecycle.ExpireLoop(ctx, b.cfg.Log, b.cfg.Clock, func(context.Context) bool { return true })
 }

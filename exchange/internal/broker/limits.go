@@ -82,7 +82,7 @@ func (a accounts) hasGuesses() bool { return a.probes != nil || a.birthDates != 
 
 // accountsOf finds what the request draws on, by the facts of its decision.
 func (b *Broker) accountsOf(q grounds.Request, f policy.Facts) (a accounts, err error) {
-	this := []gm.Digest{b.cfg.Engine.Sum(q.ID[:])}
+	this := []gm.Digest{b.party.Engine.Sum(q.ID[:])}
 	for _, p := range q.People() {
 		if !p.Signs() {
 			continue
@@ -160,7 +160,7 @@ func (b *Broker) incident(q grounds.Request, until time.Time) (*account, error) 
 	if err != nil {
 		return nil, err
 	}
-	return b.account(until, []gm.Digest{record.Tag(b.cfg.Engine)}, "incident", string(q.Requester), string(record.Incident.Number), party.SubjectKey(q.Subject))
+	return b.account(until, []gm.Digest{record.Tag(b.party.Engine)}, "incident", string(q.Requester), string(record.Incident.Number), party.SubjectKey(q.Subject))
 }
 
 // dayEnds returns when the day of Beijing time (UTC+8) ends that a time lies in.
@@ -170,7 +170,7 @@ func dayEnds(at time.Time) time.Time {
 }
 
 func (b *Broker) account(until time.Time, draws []gm.Digest, name ...string) (*account, error) {
-	key, err := b.cfg.Keys.LocalTag("use", canon.MustMarshal(name))
+	key, err := b.party.Keys.LocalTag("use", canon.MustMarshal(name))
 	return &account{key: key, until: until, draws: draws}, err
 }
 
@@ -196,7 +196,7 @@ func (b *Broker) guesses(q grounds.Request, day time.Time) (list []gm.Digest) {
 		} else {
 			g.Day = day.Unix()
 		}
-		list = append(list, b.cfg.Engine.Sum(canon.MustMarshal(g)))
+		list = append(list, b.party.Engine.Sum(canon.MustMarshal(g)))
 	}
 	return list
 }
@@ -227,7 +227,7 @@ func (b *Broker) count(a accounts, f *policy.Facts) error {
 		f.Probes = policy.Count{Known: true, N: max(f.Probes.N, a.names.withDraws())}
 	}
 	if a.incident != nil && a.incident.withDraws() > 1 {
-		b.cfg.Log.Warn("an emergency has a second subject tag: the requester may be concealing its expiry",
+		b.party.Log.Warn("an emergency has a second subject tag: the requester may be concealing its expiry",
 			"requester", f.Requester)
 		f.Authority.NotAfter = time.Time{}
 	}
@@ -259,7 +259,7 @@ func (b *Broker) readUses(a *account) error {
 	if err != nil || !ok {
 		return err
 	}
-	now := b.cfg.Clock().UnixMilli()
+	now := b.party.Clock().UnixMilli()
 	for _, u := range all {
 		if u.Until <= now {
 			continue
@@ -268,7 +268,7 @@ func (b *Broker) readUses(a *account) error {
 			placed, stands, err := b.party.EntryStatus(u.Entry)
 			pending := err == nil && !placed && u.Open > now
 			if pending { // unless the response was discarded
-				_, pending, err = b.party.Bodies.Get(party.BodyKey(b.cfg.Self, u.Entry))
+				_, pending, err = b.party.Bodies.Get(party.BodyKey(b.party.Self, u.Entry))
 			}
 			if err != nil {
 				return err
@@ -284,7 +284,7 @@ func (b *Broker) readUses(a *account) error {
 			if reused, err := precedes(b.party, u.Entry, a.issued); err != nil {
 				return err
 			} else if reused {
-				u.What = b.cfg.Engine.Sum(append(u.What[:], u.Entry[:]...))
+				u.What = b.party.Engine.Sum(append(u.What[:], u.Entry[:]...))
 			}
 		}
 		a.uses = append(a.uses, u)

@@ -13,7 +13,7 @@ import (
 // recount charges an access whose detail this holder has recovered, so that a restore gives no free reads, guesses or
 // matches, and no officer's signature can be used twice. The limits are those in force now.
 func recount(b *Broker, id ledger.ID) error {
-	leaf, entry, err := b.party.Access(b.cfg.Self, id)
+	leaf, entry, err := b.party.Access(b.party.Self, id)
 	if err != nil || leaf.Result != ledger.Committed {
 		return err
 	}
@@ -30,7 +30,7 @@ func recount(b *Broker, id ledger.ID) error {
 		return nil
 	}
 	var in inputs
-	if err := b.cfg.Ledger.Read(context.Background(), func(v *ledger.View) error {
+	if err := b.party.Ledger.Read(context.Background(), func(v *ledger.View) error {
 		in.Reading, _ = b.party.Reader.Read(v, q) // a rule that cannot be read limits nothing, because it denies
 		return nil
 	}); err != nil {
@@ -69,7 +69,7 @@ func chargedFor(b *Broker, q grounds.Request, in inputs, refused bool) (charged 
 }
 
 func addUses(b *Broker, a *account, entry ledger.ID) error {
-	if len(a.draws) == 0 || !a.until.After(b.cfg.Clock()) {
+	if len(a.draws) == 0 || !a.until.After(b.party.Clock()) {
 		return nil
 	}
 	defer b.db.Lock(string(a.key[:]))()

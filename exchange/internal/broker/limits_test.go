@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/policy/authority"
@@ -27,7 +28,7 @@ func (w *world) reading(q exchange.Question) []exchange.Code {
 	w.t.Helper()
 	f := w.form(5)
 	f.Subject, f.Case = q.Subject, q.Case
-	q.Authority = must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.Register(w.t.Context(), "counter", rand.Text(), f)).ID
+	q.Authority = must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.consents.Register(w.t.Context(), "counter", rand.Text(), f)).ID
 	return codesIn(must[exchange.Answer](w.t)(w.askWith(rand.Text(), q)).Reasons)
 }
 
@@ -243,7 +244,7 @@ func TestGuessing(t *testing.T) {
 		ask := func(q exchange.Question) []exchange.Code {
 			f := w.form(1)
 			f.Subject, f.Case, f.Views = q.Subject, q.Case, []exchange.ItemView{{Item: marriage, View: value("registered_on")}}
-			q.Authority = must[exchange.AuthorityInfo](t)(w.sites[asker].broker.Register(t.Context(), "counter", rand.Text(), f)).ID
+			q.Authority = must[exchange.AuthorityInfo](t)(w.sites[asker].broker.consents.Register(t.Context(), "counter", rand.Text(), f)).ID
 			return codesIn(must[exchange.Answer](t)(w.askWith(rand.Text(), q)).Reasons)
 		}
 		w.hire(asker, authority.Operator{ID: handler, Role: "case_handler"}, authority.Operator{ID: reviewer, Role: "case_handler"},
@@ -301,7 +302,7 @@ func TestGuessesAtOnce(t *testing.T) {
 // until it changes, it would tell a birthday.
 func TestPredicateEveryDay(t *testing.T) {
 	t.Parallel()
-	b := &Broker{cfg: Config{Engine: newCast(t).engine}}
+	b := &Broker{party: &party.Party{Config: party.Config{Engine: newCast(t).engine}}}
 	at := time.Date(2026, 11, 3, 15, 59, 59, 0, time.UTC)
 	q := grounds.Request{Case: grounds.CaseProof{Case: testCase}, Views: []exchange.View{{Field: "birth_date", Mode: exchange.Predicate, Predicate: "age>=18"}}}
 	today, tonight, tomorrow := b.guesses(q, dayEnds(at.Add(-15*time.Hour))), b.guesses(q, dayEnds(at)), b.guesses(q, dayEnds(at.Add(time.Second)))
@@ -330,5 +331,5 @@ func (w *world) hire(dept exchange.Dept, people ...authority.Operator) {
 // reads returns how often the ledger says that the authority was read.
 func (w *world) reads(id string) uint32 {
 	w.t.Helper()
-	return must[exchange.AuthorityInfo](w.t)(w.sites[holder].broker.Authority(w.t.Context(), id)).Reads
+	return must[exchange.AuthorityInfo](w.t)(w.sites[holder].broker.consents.Status(w.t.Context(), id)).Reads
 }

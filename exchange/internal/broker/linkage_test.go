@@ -69,7 +69,7 @@ func TestEntriesDoNotLink(t *testing.T) {
 					w.sites[from].source.put(who, w.issueBy(t, from, who, marriage))
 					f := w.form(1)
 					f.Provider, f.Subject, f.Case = from, who, exchange.Case(fmt.Sprintf("ZJ-%d-%d-%d", epoch, subject, again/2))
-					q := question(must[exchange.AuthorityInfo](t)(w.sites[asker].broker.Register(t.Context(), "counter", rand.Text(), f)).ID)
+					q := question(must[exchange.AuthorityInfo](t)(w.sites[asker].broker.consents.Register(t.Context(), "counter", rand.Text(), f)).ID)
 					q.Holder, q.Subject, q.Case = from, f.Subject, f.Case
 					if a := must[exchange.Answer](t)(w.askWith(rand.Text(), q)); a.Outcome != exchange.Allowed {
 						t.Fatalf("epoch %d: %s for %v", epoch, a.Outcome, a.Reasons)

@@ -30,7 +30,8 @@ func (w *world) askAbout(s exchange.Subject, guardian bool, supervisor exchange.
 		f.NotAfter = w.now().Add(7 * time.Hour)
 		f.Guardian = &exchange.Deputy{Subject: wife(), Evidence: []string{strings.Repeat("07", 32)}, MinorsView: "agrees"}
 	}
-	info := must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.Register(w.t.Context(), "counter", rand.Text(), f))
+	info := must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.consents.Register(w.t.Context(), "counter",
+		rand.Text(), f))
 	q := question(info.ID)
 	q.Subject, q.Supervisor = s, supervisor
 	return must[exchange.Answer](w.t)(w.askWith(rand.Text(), q)), q
@@ -87,7 +88,8 @@ func TestFourteenthBirthday(t *testing.T) {
 		_, own := w.askAbout(child, false, boss)
 		f := w.form(5)
 		f.Subject, f.NotBefore = child, w.now().Add(7*time.Hour)
-		ahead := must[exchange.AuthorityInfo](t)(w.sites[asker].broker.Register(t.Context(), "counter", "ahead", f))
+		ahead := must[exchange.AuthorityInfo](t)(w.sites[asker].broker.consents.Register(t.Context(), "counter",
+			"ahead", f))
 		if before.Outcome != exchange.Allowed {
 			t.Fatalf("the day before: %v", before.Reasons)
 		}
@@ -116,7 +118,7 @@ func TestSupervisorOnRecord(t *testing.T) {
 			t.Fatalf("%s: %v", a.Outcome, a.Reasons)
 		}
 		for _, dept := range []exchange.Dept{holder, asker} {
-			sealed, ok, err := w.sites[dept].broker.SealedBody(holder, w.accesses(dept)[0].id)
+			sealed, ok, err := w.sites[dept].broker.party.SealedBody(holder, w.accesses(dept)[0].id)
 			if err != nil || !ok {
 				t.Fatal(ok, err)
 			}

@@ -28,7 +28,8 @@ func fewer(id string) exchange.Question {
 
 func (w *world) narrow(id string, to exchange.Narrowing) exchange.AuthorityInfo {
 	w.t.Helper()
-	return must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.Narrow(w.t.Context(), "counter", id, atWindow, to))
+	return must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.consents.Narrow(w.t.Context(), "counter", id,
+		atWindow, to))
 }
 
 // TestNarrowed: a consent that covers less keeps its number, what was used of it and the
@@ -40,7 +41,7 @@ func TestNarrowed(t *testing.T) {
 		id, a, h, draft := w.consent(5), w.sites[asker].broker, w.sites[holder].broker, w.draft(holder)
 		w.refused(id)
 		w.advance(time.Second)
-		must[exchange.AuthorityInfo](t)(h.Confirm(t.Context(), "counter", id, exchange.Reply{Given: true, Channel: "sms"}))
+		must[exchange.AuthorityInfo](t)(h.consents.Confirm(t.Context(), "counter", id, exchange.Reply{Given: true, Channel: "sms"}))
 		first := must[exchange.Answer](t)(w.askWith("before", question(id)))
 		to := oneField()
 		to.MaxReads, to.NotAfter = 3, w.now().Add(time.Hour)
@@ -53,7 +54,7 @@ func TestNarrowed(t *testing.T) {
 		if again := w.narrow(id, to); again != info || w.sites[asker].ledger.Size() != size {
 			t.Errorf("said again: %+v", again)
 		}
-		text := must[string](t)(a.PrintedReceipt(t.Context(), id))
+		text := must[string](t)(a.consents.PrintedReceipt(t.Context(), id))
 		if !strings.Contains(text, id) || !strings.Contains(text, "marital_status") || strings.Contains(text, "spouse_name") {
 			t.Errorf("the receipt says\n%s", text)
 		}
@@ -67,7 +68,7 @@ func TestNarrowed(t *testing.T) {
 		}
 		w.wantRejudged(draft, "unconfirmed -> allowed", "allowed", "auth-scope", "allowed")
 		w.withdrawBy(holder, id)
-		if _, err := w.sites[asker].broker.Narrow(t.Context(), "counter", id, atWindow, exchange.Narrowing{MaxReads: 1}); !exchange.Is(err, exchange.Conflict) {
+		if _, err := w.sites[asker].broker.consents.Narrow(t.Context(), "counter", id, atWindow, exchange.Narrowing{MaxReads: 1}); !exchange.Is(err, exchange.Conflict) {
 			t.Errorf("narrowed after it was withdrawn: %v", err)
 		}
 		if got := must[exchange.Answer](t)(w.askWith("over", fewer(id))); got.Outcome != exchange.Refused {
@@ -92,12 +93,13 @@ func TestNarrowRefuses(t *testing.T) {
 			"an end before":   {NotAfter: w.now().Add(-time.Hour)},
 			"a field twice":   {Views: slices.Repeat(oneField().Views, 2)},
 		} {
-			if _, err := a.Narrow(t.Context(), "counter", id, atWindow, to); !exchange.Is(err, exchange.Invalid) {
+			if _, err := a.consents.Narrow(t.Context(), "counter", id, atWindow, to); !exchange.Is(err,
+				exchange.Invalid) {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
 		for _, dept := range []exchange.Dept{holder, other} {
-			if _, err := w.sites[dept].broker.Narrow(t.Context(), "counter", id, atWindow, oneField()); !exchange.Is(err, exchange.NotFound) {
+			if _, err := w.sites[dept].broker.consents.Narrow(t.Context(), "counter", id, atWindow, oneField()); !exchange.Is(err, exchange.NotFound) {
 				t.Errorf("by %s: %v", dept, err)
 			}
 		}
@@ -108,7 +110,7 @@ func TestNarrowRefuses(t *testing.T) {
 			w.narrow(id, exchange.Narrowing{NotAfter: w.now().Add(time.Duration(48-n) * time.Hour)})
 		}
 		heard := len(w.viewings(asker))
-		if _, err := a.Narrow(t.Context(), "counter", id, exchange.Heard{By: boss}, oneField()); !exchange.Is(err, exchange.Conflict) {
+		if _, err := a.consents.Narrow(t.Context(), "counter", id, exchange.Heard{By: boss}, oneField()); !exchange.Is(err, exchange.Conflict) {
 			t.Errorf("once too often: %v", err)
 		}
 		if len(w.viewings(asker)) != heard {
@@ -204,7 +206,7 @@ func TestCalledNarrower(t *testing.T) {
 				w.strict()
 				id, b := w.consent(5), w.sites[asker].broker
 				w.refused(id)
-				must[exchange.AuthorityInfo](t)(w.sites[holder].broker.Confirm(t.Context(), "counter", id, exchange.Reply{Given: true, Channel: "sms"}))
+				must[exchange.AuthorityInfo](t)(w.sites[holder].broker.consents.Confirm(t.Context(), "counter", id, exchange.Reply{Given: true, Channel: "sms"}))
 				was, _, err := b.consents.Record(t.Context(), id)
 				w.ok(err)
 				now := was
@@ -237,7 +239,7 @@ func TestNarrowFaults(t *testing.T) {
 			c.play(t, func(t *testing.T, w *world) {
 				id := w.consent(5)
 				w.setFate(func(exchange.Dept) fate { return f })
-				if _, err := w.sites[asker].broker.Narrow(t.Context(), "counter", id, atWindow, oneField()); err == nil {
+				if _, err := w.sites[asker].broker.consents.Narrow(t.Context(), "counter", id, atWindow, oneField()); err == nil {
 					t.Error("acknowledged")
 				}
 				w.setFate(nil)

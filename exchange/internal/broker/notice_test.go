@@ -19,7 +19,7 @@ import (
 // due lists the notices that the asker's systems are given.
 func (w *world) due() []exchange.OwedNotice {
 	w.t.Helper()
-	list, next, err := w.sites[asker].broker.DueNotices(w.t.Context(), exchange.Page{})
+	list, next, err := w.sites[asker].broker.notices.Due(w.t.Context(), exchange.Page{})
 	if err != nil || next != "" {
 		w.t.Fatalf("notices: %v, and more behind %q", err, next)
 	}
@@ -31,7 +31,7 @@ func (w *world) due() []exchange.OwedNotice {
 func TestNotice(t *testing.T) {
 	t.Parallel()
 	newCast(t).play(t, func(t *testing.T, w *world) {
-		w.sites[asker].reconfigure(func(c *Config) { c.Contact = "12345" })
+		w.sites[asker].reconfigure(func(c *siteConfig) { c.Contact = "12345" })
 		id := w.consent(5)
 		if a := must[exchange.Answer](t)(w.askWith("denied", question(""))); a.Outcome != exchange.Refused || len(w.due()) != 0 {
 			t.Fatalf("%v, and %d notices", a.Outcome, len(w.due()))
@@ -70,13 +70,13 @@ func TestNotice(t *testing.T) {
 		}
 		form := w.form(5)
 		form.Subject = stranger()
-		q := question(must[exchange.AuthorityInfo](t)(w.sites[asker].broker.Register(t.Context(), "counter", "stranger", form)).ID)
+		q := question(must[exchange.AuthorityInfo](t)(w.sites[asker].broker.consents.Register(t.Context(), "counter", "stranger", form)).ID)
 		q.Subject = stranger()
 		none := must[exchange.Answer](t)(w.askWith("none", q))
 		if due = w.due(); none.Outcome != exchange.NoRecord || len(due) != 2 || due[1].Outcome != exchange.NoRecord || due[1].Subject != stranger() {
 			t.Errorf("%v, and %d notices", none.Outcome, len(due))
 		}
-		if list, _, err := w.sites[holder].broker.DueNotices(t.Context(), exchange.Page{}); err != nil || len(list) != 0 {
+		if list, _, err := w.sites[holder].broker.notices.Due(t.Context(), exchange.Page{}); err != nil || len(list) != 0 {
 			t.Errorf("the holder owes %d notices, %v", len(list), err)
 		}
 	})
@@ -98,18 +98,18 @@ func TestNoticeDeferred(t *testing.T) {
 		} {
 			d := good
 			change(&d)
-			if _, err := b.DeferNotice(t.Context(), "counter", id, d); exchange.AsError(err).Pointer != strings.TrimSpace(pointer) {
+			if _, err := b.notices.Defer(t.Context(), "counter", id, d); exchange.AsError(err).Pointer != strings.TrimSpace(pointer) {
 				t.Errorf("deferred with a bad %s: %v", pointer, err)
 			}
 		}
 		for range 2 { // a system that got no answer says it again
-			n, err := b.DeferNotice(t.Context(), "counter", id, good)
+			n, err := b.notices.Defer(t.Context(), "counter", id, good)
 			if err != nil || n.State != exchange.NoticeDeferred || n.Deferred != 1 || *n.Deferral != good {
 				t.Fatalf("%s, deferred %d times: %v", n.State, n.Deferred, err)
 			}
 		}
-		all, _, err := b.UndeliveredNotices(t.Context(), exchange.Page{})
-		if s := must[NoticeStats](t)(b.NoticeStats(t.Context())); err != nil || len(w.due()) != 0 || len(all) != 1 || s != (NoticeStats{Deferred: 1}) {
+		all, _, err := b.notices.Undelivered(t.Context(), exchange.Page{})
+		if s := countNotices(t, b); err != nil || len(w.due()) != 0 || len(all) != 1 || s != (noticeStats{Deferred: 1}) {
 			t.Errorf("deferred: %d due, %d in all, %+v, %v", len(w.due()), len(all), s, err)
 		}
 		if !strings.Contains(w.logs.String(), `"system":"counter","exchange":"`+id+`","reason":"obstructs_duty"`) {
@@ -123,11 +123,11 @@ func TestNoticeDeferred(t *testing.T) {
 		w.advance(time.Hour)
 		b = w.sites[asker].broker
 		due := w.due()
-		if s := must[NoticeStats](t)(b.NoticeStats(t.Context())); len(due) != 1 || due[0].State != exchange.NoticeDue || s != (NoticeStats{Due: 1, Oldest: good.Until}) {
+		if s := countNotices(t, b); len(due) != 1 || due[0].State != exchange.NoticeDue || s != (noticeStats{Due: 1, Oldest: good.Until}) {
 			t.Errorf("when the date has come: %d due, %+v", len(due), s)
 		}
 		good.Until = w.now().Add(time.Hour)
-		if n, err := b.DeferNotice(t.Context(), "counter", id, good); err != nil || n.Deferred != 2 {
+		if n, err := b.notices.Defer(t.Context(), "counter", id, good); err != nil || n.Deferred != 2 {
 			t.Errorf("deferred again: %d times, %v", n.Deferred, err)
 		}
 	})
@@ -149,17 +149,18 @@ func TestNoticeDelivered(t *testing.T) {
 				id := must[exchange.Answer](t)(w.askWith("k", question(consent))).ID
 				d := exchange.Delivery{Channel: "sms", At: w.now().Add(time.Second)}
 				for _, at := range []time.Time{w.now().Add(-time.Hour), w.now().Add(time.Hour)} {
-					if _, err := s.broker.DeliverNotice(t.Context(), "counter", id, exchange.Delivery{Channel: "sms", At: at}); exchange.AsError(err).Pointer != "/at" {
+					if _, err := s.broker.notices.MarkDelivered(t.Context(), "counter", id, exchange.Delivery{Channel: "sms", At: at}); exchange.AsError(err).Pointer != "/at" {
 						t.Errorf("told at %v: %v", at, err)
 					}
 				}
 				s.store.setFault(fault)
-				if _, err := s.broker.DeliverNotice(t.Context(), "counter", id, d); (err != nil) != (fault != nil) {
+				if _, err := s.broker.notices.MarkDelivered(t.Context(), "counter", id,
+					d); (err != nil) != (fault != nil) {
 					t.Error(err)
 				}
 				s.store.setFault(nil)
 				s.restart()
-				n, err := s.broker.DeliverNotice(t.Context(), "counter", id, d)
+				n, err := s.broker.notices.MarkDelivered(t.Context(), "counter", id, d)
 				if err != nil || n.State != exchange.NoticeDelivered || *n.Delivery != d || len(w.due()) != 0 {
 					t.Errorf("%s, %d due, %v", n.State, len(w.due()), err)
 				}
@@ -167,10 +168,10 @@ func TestNoticeDelivered(t *testing.T) {
 					t.Error("no log says who has settled the notice")
 				}
 				d.Channel = "post"
-				if _, err := s.broker.DeliverNotice(t.Context(), "counter", id, d); exchange.AsError(err).Code != exchange.CodeNoticeDone {
+				if _, err := s.broker.notices.MarkDelivered(t.Context(), "counter", id, d); exchange.AsError(err).Code != exchange.CodeNoticeDone {
 					t.Errorf("delivered in another way: %v", err)
 				}
-				if _, err := s.broker.DeferNotice(t.Context(), "counter", id, exchange.Deferral{}); exchange.AsError(err).Code != exchange.CodeNoticeDone {
+				if _, err := s.broker.notices.Defer(t.Context(), "counter", id, exchange.Deferral{}); exchange.AsError(err).Code != exchange.CodeNoticeDone {
 					t.Errorf("deferred after all: %v", err)
 				}
 				must[exchange.Answer](t)(w.askWith("k", question(consent)))
@@ -202,12 +203,12 @@ func TestNoticeErased(t *testing.T) {
 			if n := len(w.due()); n != 0 {
 				t.Errorf("%d notices of erased accesses", n)
 			}
-			if _, err := b.DeliverNotice(t.Context(), "counter", answer.ID, exchange.Delivery{Channel: "sms", At: w.now()}); !exchange.Is(err, exchange.NotFound) {
+			if _, err := b.notices.MarkDelivered(t.Context(), "counter", answer.ID, exchange.Delivery{Channel: "sms", At: w.now()}); !exchange.Is(err, exchange.NotFound) {
 				t.Errorf("delivered: %v", err)
 			}
 			w.ok(b.Forget(holder, entryOf(t, answer)))
 		}
-		if s := must[NoticeStats](t)(b.NoticeStats(t.Context())); s != (NoticeStats{}) {
+		if s := countNotices(t, b); s != (noticeStats{}) {
 			t.Errorf("counted after the erasure: %+v", s)
 		}
 	})
@@ -237,7 +238,7 @@ func erasedCombinedNotice(t *testing.T, w *world) {
 // deliver reports that the requester has delivered a notice.
 func (w *world) deliver(id string) {
 	w.t.Helper()
-	_, err := w.sites[asker].broker.DeliverNotice(w.t.Context(), "counter", id,
+	_, err := w.sites[asker].broker.notices.MarkDelivered(w.t.Context(), "counter", id,
 		exchange.Delivery{Channel: "sms", At: w.now()})
 	w.ok(err)
 }
@@ -256,7 +257,7 @@ func TestNoticePages(t *testing.T) {
 		want = append(want[:1], want[2:]...)
 		var got []string
 		for cursor, pages := "", 0; pages == 0 || cursor != ""; pages++ {
-			list, next, err := b.DueNotices(t.Context(), exchange.Page{Cursor: cursor, Limit: 2})
+			list, next, err := b.notices.Due(t.Context(), exchange.Page{Cursor: cursor, Limit: 2})
 			if w.ok(err); pages > 3 {
 				t.Fatal("the pages do not end")
 			}
@@ -268,11 +269,11 @@ func TestNoticePages(t *testing.T) {
 		if d := cmp.Diff(want, got); d != "" {
 			t.Errorf("the pages (-want +got):\n%s", d)
 		}
-		if _, _, err := b.DueNotices(t.Context(), exchange.Page{Cursor: "x"}); !exchange.Is(err, exchange.Invalid) {
+		if _, _, err := b.notices.Due(t.Context(), exchange.Page{Cursor: "x"}); !exchange.Is(err, exchange.Invalid) {
 			t.Errorf("an invented cursor: %v", err)
 		}
-		b = w.sites[asker].reconfigure(func(c *Config) { c.Keys = keysAway{c.Keys} })
-		if _, _, err := b.DueNotices(t.Context(), exchange.Page{}); !exchange.Is(err, exchange.Unavailable) {
+		b = w.sites[asker].reconfigure(func(c *siteConfig) { c.Keys = keysAway{c.Keys} })
+		if _, _, err := b.notices.Due(t.Context(), exchange.Page{}); !exchange.Is(err, exchange.Unavailable) {
 			t.Errorf("while the keys are away: %v", err)
 		}
 	})
@@ -289,8 +290,8 @@ func TestNoticeGuardian(t *testing.T) {
 			t.Fatalf("%v, and %d notices", a.Outcome, len(due))
 		}
 		// What the child thinks of it stands in what the guardian is told and takes home.
-		receipt := must[string](t)(w.sites[asker].broker.PrintedReceipt(t.Context(), q.Authority))
-		own := must[string](t)(w.sites[asker].broker.PrintedReceipt(t.Context(), w.consent(1)))
+		receipt := must[string](t)(w.sites[asker].broker.consents.PrintedReceipt(t.Context(), q.Authority))
+		own := must[string](t)(w.sites[asker].broker.consents.PrintedReceipt(t.Context(), w.consent(1)))
 		for lang, line := range map[string]string{due[0].Text: "未成年人本人的意见：同意\n", due[0].TextEN: "guardian's consent: agrees\n"} {
 			if !strings.Contains(lang, line) || !strings.Contains(receipt, line) || strings.Contains(own, line) {
 				t.Errorf("%q is not in\n%s\nor\n%s", line, lang, receipt)
@@ -316,7 +317,8 @@ func TestNoticeStatute(t *testing.T) {
 		record.Basis, record.Collection = exchange.BasisStatutoryDuty, authority.Collection{Channel: "none", Assurance: policy.Statutory}
 		record.Statute = []exchange.Statute{{Act: "社会救助暂行办法", Article: "第五十八条", Duty: "核对家庭状况"}}
 		q.Authority.Record = must[[]byte](t)(record.Encode())
-		w.ok(b.cfg.Store.Update(must[[]records.Change](t)(b.notices.Prepare(t.Context(), q, entry, exchange.Allowed,
+		w.ok(w.sites[asker].store.Update(must[[]records.Change](t)(b.notices.Prepare(t.Context(), q, entry,
+			exchange.Allowed,
 			"P30D"))))
 		if due := w.due(); len(due) != 2 || due[1].Basis != "statutory_duty" || !strings.Contains(due[1].Text, "社会救助暂行办法 第五十八条 核对家庭状况") {
 			t.Errorf("%d notices: %+v", len(due), due)

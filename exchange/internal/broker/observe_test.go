@@ -19,8 +19,8 @@ func TestBothNodesMeasureAnExchange(t *testing.T) {
 		observe := func(peer exchange.Dept, succeeded bool, _ time.Duration) {
 			seen = append(seen, fmt.Sprint(peer, " ", succeeded))
 		}
-		w.sites[asker].reconfigure(func(c *Config) { c.ObserveAsk = observe })
-		w.sites[holder].reconfigure(func(c *Config) { c.ObserveAnswer = observe })
+		w.sites[asker].reconfigure(func(c *siteConfig) { c.Broker.ObserveAsk = observe })
+		w.sites[holder].reconfigure(func(c *siteConfig) { c.Broker.ObserveAnswer = observe })
 		success := []string{string(asker) + " true", string(holder) + " true"}
 		failure := []string{string(asker) + " false", string(holder) + " false"}
 		id := w.consent(5)

@@ -351,7 +351,7 @@ func TestSensitiveWaitsForACheckpoint(t *testing.T) {
 		}
 		stopping := make(chan struct{})
 		close(stopping)
-		w.sites[holder].reconfigure(func(c *Config) { c.Stopping = stopping })
+		w.sites[holder].reconfigure(func(c *siteConfig) { c.Broker.Stopping = stopping })
 		start := time.Now()
 		if _, err := w.askWith("k", q); !exchange.Is(err, exchange.Unavailable) || time.Since(start) > 0 {
 			t.Errorf("a holder that is stopping replies after %v: %v", time.Since(start), err)

@@ -100,13 +100,13 @@ func (w *world) ownForm(reads uint32) exchange.ConsentForm {
 // consent returns the form with its signature, and what takes it back.
 func (h holderOfKey) consent(f exchange.ConsentForm) (exchange.ConsentForm, exchange.OwnSignature) {
 	h.w.t.Helper()
-	s := must[exchange.ToSign](h.w.t)(h.w.sites[asker].broker.ToSign(h.w.t.Context(), "counter", f))
+	s := must[exchange.ToSign](h.w.t)(h.w.sites[asker].broker.consents.ToSign(h.w.t.Context(), "counter", f))
 	f.NotBefore, f.Signature = s.NotBefore, h.sign(s.Nonce, s.Consent)
 	return f, *h.sign(s.Nonce, s.Withdrawal)
 }
 
 func (w *world) register(key string, f exchange.ConsentForm) (exchange.AuthorityInfo, error) {
-	return w.sites[asker].broker.Register(w.t.Context(), "counter", key, f)
+	return w.sites[asker].broker.consents.Register(w.t.Context(), "counter", key, f)
 }
 
 // TestOwnKey: what a person has signed themselves opens what they have signed, also where the
@@ -131,18 +131,18 @@ func TestOwnKey(t *testing.T) {
 			if err != nil || again.ID != info.ID || again.Reads != 1 {
 				t.Errorf("the same signature under another key: %+v, %v", again, err)
 			}
-			if _, err := w.sites[at].broker.TakeBack(t.Context(), "app", info.ID, *form.Signature); !exchange.Is(err, exchange.Invalid) {
+			if _, err := w.sites[at].broker.consents.WithdrawSigned(t.Context(), "app", info.ID, *form.Signature); !exchange.Is(err, exchange.Invalid) {
 				t.Errorf("%s takes the consent itself for its withdrawal: %v", at, err)
 			}
-			if _, err := w.sites[asker].broker.Narrow(t.Context(), "counter", info.ID, atWindow, exchange.Narrowing{MaxReads: 4}); !exchange.Is(err, exchange.Conflict) {
+			if _, err := w.sites[asker].broker.consents.Narrow(t.Context(), "counter", info.ID, atWindow, exchange.Narrowing{MaxReads: 4}); !exchange.Is(err, exchange.Conflict) {
 				t.Errorf("the department changes what she has signed: %v", err)
 			}
 			mallory := ca.certify(stranger(), time.Hour)
-			if _, err := w.sites[at].broker.TakeBack(t.Context(), "app", info.ID, *mallory.sign(back.Nonce, gm.Preimage(exchange.DomainWithdrawal, exchange.Withdrawal(origin, back.Nonce)))); !exchange.Is(err, exchange.Invalid) {
+			if _, err := w.sites[at].broker.consents.WithdrawSigned(t.Context(), "app", info.ID, *mallory.sign(back.Nonce, gm.Preimage(exchange.DomainWithdrawal, exchange.Withdrawal(origin, back.Nonce)))); !exchange.Is(err, exchange.Invalid) {
 				t.Errorf("%s lets somebody else withdraw it: %v", at, err)
 			}
 			w.wantCodes(w.refused(info.ID))
-			if gone, err := w.sites[at].broker.TakeBack(t.Context(), "app", info.ID, back); err != nil || gone.State != string(policy.StateWithdrawn) {
+			if gone, err := w.sites[at].broker.consents.WithdrawSigned(t.Context(), "app", info.ID, back); err != nil || gone.State != string(policy.StateWithdrawn) {
 				t.Errorf("%s: %+v, %v", at, gone, err)
 			}
 			w.wantCodes(w.refused(info.ID), exchange.DenyWithdrawn)
@@ -332,7 +332,7 @@ func TestOwnKeyTakenBackBefore(t *testing.T) {
 			form, back := her.consent(w.ownForm(5))
 			own, _, err := w.sites[at].broker.party.Reader.OwnID(*form.Signature)
 			w.ok(err)
-			if _, err := w.sites[at].broker.TakeBack(t.Context(), "app", own.String(), back); !exchange.Is(err, exchange.NotFound) {
+			if _, err := w.sites[at].broker.consents.WithdrawSigned(t.Context(), "app", own.String(), back); !exchange.Is(err, exchange.NotFound) {
 				t.Errorf("taken back at %s before there is one: %v", at, err)
 			}
 			w.sites[at].restart()

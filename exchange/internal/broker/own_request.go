@@ -29,7 +29,7 @@ func (o OwnRequests) Ask(ctx context.Context, q exchange.Question) (none exchang
 	if x.sent, err = x.newRequest(ctx, q, gm.Digest{}); err != nil {
 		return none, nil, err
 	}
-	defer x.cfg.ObserveAsk.start(q.Holder, x.cfg.Clock)(&err)
+	defer x.cfg.ObserveAsk.start(q.Holder, x.party.Clock)(&err)
 	reply, err := x.send(ctx)
 	if err != nil {
 		return none, nil, err

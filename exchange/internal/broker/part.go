@@ -68,8 +68,8 @@ func (x *incoming) annotate(key ledger.Signer, entry ledger.ID, at time.Time, r 
 		manifest = &r.content.table.Manifest
 	}
 	for _, a := range r.content.files {
-		text, err := json.Marshal(exchange.Annotation{Origin: x.cfg.Ledger.Origin(), Entry: entry.String(),
-			Holder: x.cfg.Self, Recipient: x.from, Item: x.req.Item, Field: a.field,
+		text, err := json.Marshal(exchange.Annotation{Origin: x.party.Ledger.Origin(), Entry: entry.String(),
+			Holder: x.party.Self, Recipient: x.from, Item: x.req.Item, Field: a.field,
 			File: a.file.Hash, Purpose: x.req.Purpose, Matter: x.req.Matter, Made: at.UTC(),
 			Until: party.AddPeriod(at, r.retain).UTC(), Manifest: manifest})
 		if err != nil {
@@ -111,7 +111,7 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Piece",
 			Msg: "the chunk request is malformed", Err: err}
 	}
-	n, known, err := b.tables.named.Get(party.BodyKey(b.cfg.Self, q.Entry))
+	n, known, err := b.tables.named.Get(party.BodyKey(b.party.Self, q.Entry))
 	if err != nil {
 		return nil, err
 	} else if !known && filesExpired(b.party, from, q.Entry) {
@@ -129,7 +129,7 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 	if file.Hash == "" || int(q.Number) > file.Count() {
 		return nil, none
 	}
-	receipt, err := b.cfg.Ledger.Receipt(ctx, q.Entry)
+	receipt, err := b.party.Ledger.Receipt(ctx, q.Entry)
 	if err != nil {
 		return nil, party.LedgerError("broker.Piece", err)
 	}
@@ -141,7 +141,7 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 	if exchange.Is(err, exchange.Expired) {
 		return nil, err
 	} else if err != nil {
-		b.cfg.Log.Warn("failed to read an attachment", "item", string(n.Item), "err", err,
+		b.party.Log.Warn("failed to read an attachment", "item", string(n.Item), "err", err,
 			"exchange_id", loggedID(req))
 		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource, Op: "broker.Piece",
 			Msg: "the holder could not read the attachment from its vault", Hint: "try again later", Err: err}
@@ -154,11 +154,11 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 	if err != nil {
 		return nil, err
 	}
-	sealed, err := envelope.Seal(b.cfg.Engine, rand.Reader, pieceContext(msg), piece, to)
+	sealed, err := envelope.Seal(b.party.Engine, rand.Reader, pieceContext(msg), piece, to)
 	if err != nil {
 		return nil, err
 	}
-	if err := b.cfg.CatchUp(ctx); err != nil { // a chunk has no entry of its own that would reveal a withdrawal
+	if err := b.party.CatchUp(ctx); err != nil { // a chunk has no entry of its own that would reveal a withdrawal
 		return nil, err
 	}
 	if err := b.checkStillOffered(ctx, req); err != nil {
@@ -188,7 +188,7 @@ func filesExpired(p *party.Party, requester exchange.Dept, id ledger.ID) bool {
 // servedRequest returns the request that this holder served with an entry, and the terms of its response.
 // The terms are nil if the outbox no longer has that response.
 func servedRequest(b *Broker, id ledger.ID) (q grounds.Request, terms *responseTerms, err error) {
-	_, entry, err := b.party.Access(b.cfg.Self, id)
+	_, entry, err := b.party.Access(b.party.Self, id)
 	if err != nil {
 		return q, nil, err
 	}
@@ -229,7 +229,7 @@ func (b *Broker) ReadAnnotation(ctx context.Context, signed []byte, file string)
 	if err := b.saidOnce(holder, a, signed); err != nil {
 		return a, forged("the annotation is not signed by "+string(a.Holder), err)
 	}
-	if a.File != file || a.Origin != b.cfg.Ledger.Origin() {
+	if a.File != file || a.Origin != b.party.Ledger.Origin() {
 		return a, forged("the annotation belongs to another file", nil)
 	}
 	return a, nil
@@ -240,15 +240,15 @@ func (b *Broker) ReadAnnotation(ctx context.Context, signed []byte, file string)
 func (b *Broker) saidOnce(holder grounds.Party, a exchange.Annotation, signed []byte) error {
 	failed := party.ErrCertificate
 	for i, pair := range holder.Certs.Pairs() {
-		dept, key, err := b.cfg.SigningCert(pair.Sign, b.cfg.Clock())
+		dept, key, err := b.party.SigningCert(pair.Sign, b.party.Clock())
 		if err != nil && i > 0 { // renewed, and over since
-			dept, key, err = b.cfg.SigningCert(pair.Sign, a.Made)
+			dept, key, err = b.party.SigningCert(pair.Sign, a.Made)
 		}
 		if err != nil || dept != string(a.Holder) {
 			continue
 		}
 		var text string
-		if failed = party.OpenSigned(b.cfg.Engine, key, domainAnnotation, signed, &text); failed == nil {
+		if failed = party.OpenSigned(b.party.Engine, key, domainAnnotation, signed, &text); failed == nil {
 			return nil
 		}
 	}
@@ -261,7 +261,7 @@ func (b *Broker) verifyAnnotations(holder grounds.Party, q grounds.Request, r gr
 	for _, signed := range r.Annotations {
 		var text string
 		var a exchange.Annotation
-		if _, err := b.party.VerifyMessage(holder, q.Holder, domainAnnotation, signed, &text, b.cfg.Clock()); err != nil {
+		if _, err := b.party.VerifyMessage(holder, q.Holder, domainAnnotation, signed, &text, b.party.Clock()); err != nil {
 			return err
 		}
 		if err := json.Unmarshal([]byte(text), &a); err != nil {
@@ -282,6 +282,6 @@ func (b *Broker) verifyAnnotations(holder grounds.Party, q grounds.Request, r gr
 
 // hashed reports whether b is what an SM3 hash in hexadecimal says.
 func (b *Broker) hashed(hash string, content []byte) bool {
-	sum := b.cfg.Engine.Sum(content)
+	sum := b.party.Engine.Sum(content)
 	return hex.EncodeToString(sum[:]) == hash
 }

@@ -48,7 +48,7 @@ func (w *world) issueScan() (content []byte, file exchange.Part) {
 	w.t.Helper()
 	content, file = scan()
 	w.licences(scanned)
-	w.ok(w.sites[holder].broker.PlacePart(exchange.PartForm{Subject: wife(), Item: marriage, Part: file}, bytes.NewReader(content)))
+	w.ok(w.sites[holder].broker.licences.StoreFile(exchange.PartForm{Subject: wife(), Item: marriage, Part: file}, bytes.NewReader(content)))
 	f := licenceForm("A1", "married")
 	f.Fields[2] = exchange.LicenceField{Field: scanned, Value: file.String()}
 	w.issueLicence(f)
@@ -61,7 +61,7 @@ func (w *world) withScan() (a exchange.Answer, content []byte, file exchange.Par
 	content, file = w.issueScan()
 	g := w.form(9)
 	g.Views = append(g.Views, exchange.ItemView{Item: marriage, View: value(scanned)})
-	q := question(must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.Register(w.t.Context(), "counter", "scan", g)).ID)
+	q := question(must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.consents.Register(w.t.Context(), "counter", "scan", g)).ID)
 	q.Views = []exchange.View{value("marital_status"), value(scanned)}
 	a = must[exchange.Answer](w.t)(w.askWith("scan", q))
 	if a.Outcome != exchange.Allowed || a.Fields[1].Value != file.String() {

@@ -34,11 +34,13 @@ func (b *Broker) Draft(rules []policy.Rule, own policy.Restrictions) *Draft {
 	rules = slices.Clone(rules)
 	for i := range rules {
 		rules[i].NotBefore = time.Time{}
-		if !b.cfg.Clock().Before(rules[i].NotAfter) {
+		if !b.party.Clock().Before(rules[i].NotAfter) {
 			rules[i].NotAfter = time.Time{}
 		}
 	}
-	return &Draft{past: New(b.cfg).party, rules: rules, restrictions: &own, second: map[layers]*rule.Cedar{}}
+	cfg := b.party.Config
+	cfg.DB = cfg.DB.Reopen()
+	return &Draft{past: party.New(cfg), rules: rules, restrictions: &own, second: map[layers]*rule.Cedar{}}
 }
 
 // Rejudged is what an entry says was decided, beside what the draft makes of it. A denial

@@ -23,7 +23,7 @@ import (
 func (w *world) draft(dept exchange.Dept, replace ...string) *Draft {
 	w.t.Helper()
 	b := w.sites[dept].broker
-	words := must[rule.Vocabulary](w.t)(b.Words(w.t.Context()))
+	words := must[rule.Vocabulary](w.t)(b.party.Words(w.t.Context()))
 	change := strings.NewReplacer(replace...)
 	if dept == holder {
 		return b.Draft([]policy.Rule{must[policy.Rule](w.t)(rule.ParseRule("marriage.yaml", []byte(change.Replace(ruleText)), words))}, policy.Restrictions{})

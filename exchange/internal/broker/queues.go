@@ -55,9 +55,8 @@ func newQueues(db *records.DB, t tables, clock func() time.Time) queues {
 	}
 }
 
-// QueueStats returns a snapshot of every durable queue as of its latest run. It does not read the store.
+// QueueStats returns a snapshot of each of its durable queues as of its latest run. It does not read the store.
 func (b *Broker) QueueStats() []jobs.Stats {
 	q := b.queues
-	return []jobs.Stats{q.acks.Stats(), q.summaries.Stats(), q.disposals.Stats(), q.tasks.Stats(),
-		b.corrections.QueueStats(), b.licences.QueueStats()}
+	return []jobs.Stats{q.acks.Stats(), q.summaries.Stats(), q.disposals.Stats(), q.tasks.Stats()}
 }

@@ -21,7 +21,8 @@ func TestQueueStatsShowABacklog(t *testing.T) {
 		w.advance(time.Minute)
 		want := []jobs.Stats{{Name: "ack", Depth: 1, Age: time.Minute, Failures: 1},
 			{Name: "denials"}, {Name: "disposed"}, {Name: "taskdue"}, {Name: "unsaid"}, {Name: "unsettled"}}
-		if got := b.QueueStats(); !slices.Equal(got, want) {
+		got := append(b.QueueStats(), b.corrections.QueueStats(), b.licences.QueueStats())
+		if !slices.Equal(got, want) {
 			t.Errorf("got %+v, want %+v", got, want)
 		}
 	})

@@ -81,7 +81,7 @@ func birthDateAccount(b *Broker, q grounds.Request, f policy.Facts) (*account, e
 	}
 	a, err := b.account(f.Baseline.Law.GuessesCount.From(f.At), nil, "birth dates", string(q.Requester),
 		party.SubjectKey(q.Subject), string(q.Item))
-	a.tries = []gm.Digest{b.cfg.Engine.Sum(q.ID[:])}
+	a.tries = []gm.Digest{b.party.Engine.Sum(q.ID[:])}
 	return a, err
 }
 

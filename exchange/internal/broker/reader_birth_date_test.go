@@ -47,7 +47,7 @@ func TestBirthDateOfListsAndTotals(t *testing.T) {
 		born := map[string]string{same: stated, adult: "1985-06-01",
 			minor: w.now().AddDate(-9, 0, 0).Format(time.DateOnly)}
 		s := w.sites[holder]
-		s.broker = s.reconfigure(func(c *Config) { c.Source = bornRows{s.source, born} })
+		s.broker = s.reconfigure(func(c *siteConfig) { c.Broker.Source = bornRows{s.source, born} })
 
 		rows := value("marital_status")
 		total := exchange.View{Field: "spouse_name", Mode: exchange.Predicate, Predicate: count}
@@ -64,7 +64,7 @@ func TestBirthDateOfListsAndTotals(t *testing.T) {
 			f.Subject = exchange.Subject{Kind: exchange.Person, Document: exchange.Passport, Country: "FRA",
 				ID: c.passport, BirthDate: stated}
 			f.Views = []exchange.ItemView{{Item: marriage, View: c.view}}
-			consent, err := w.sites[asker].broker.Register(t.Context(), "counter", rand.Text(), f)
+			consent, err := w.sites[asker].broker.consents.Register(t.Context(), "counter", rand.Text(), f)
 			w.ok(err)
 			q := question(consent.ID)
 			q.Subject = f.Subject

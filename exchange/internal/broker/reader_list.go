@@ -67,7 +67,7 @@ func (r listReader) present(rows []material.Row) (result, error) {
 	if err != nil {
 		return result{}, err
 	}
-	list, err := material.IssueList(r.cfg.Engine, key, rand.Reader, material.ListDraft{Item: r.item,
+	list, err := material.IssueList(r.party.Engine, key, rand.Reader, material.ListDraft{Item: r.item,
 		Subject: r.req.Subject, Cert: cert, At: d.at, Params: r.req.Params, Views: r.req.Views, Rows: rows,
 		Expect: func(row material.Row) (map[exchange.Field]string, error) {
 			return expectations(r.req.Expect, d.inputs.Fields, row.Value)

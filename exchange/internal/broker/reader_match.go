@@ -28,7 +28,8 @@ func (r matchReader) read(ctx context.Context) (result, error) {
 		return r.decision.allowed(content{admitted: true}), nil
 	}
 	admission := r.req.Admission
-	found, err := r.rolls.Result(ctx, r.from, admission.Entry, grounds.Digest(r.cfg.Engine, admission.Request), r.match)
+	found, err := r.rolls.Result(ctx, r.from, admission.Entry, grounds.Digest(r.party.Engine, admission.Request),
+		r.match)
 	lookup.OriginOf(ctx).Load = found.Load
 	switch {
 	case errors.Is(err, match.ErrRunning):

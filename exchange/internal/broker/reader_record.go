@@ -58,8 +58,8 @@ func (r recordReader) presentRow(rows []material.Row) (result, error) {
 	if err != nil {
 		return result{}, err
 	}
-	m, err := material.Issue(r.cfg.Engine, key, rand.Reader, material.Draft{Item: r.item.Item, Schema: r.item.Version,
-		Subject: r.req.Subject, Issuer: r.cfg.Self, Cert: cert, IssuedAt: r.decision.at, Fields: rows[0].Fields})
+	m, err := material.Issue(r.party.Engine, key, rand.Reader, material.Draft{Item: r.item.Item, Schema: r.item.Version,
+		Subject: r.req.Subject, Issuer: r.party.Self, Cert: cert, IssuedAt: r.decision.at, Fields: rows[0].Fields})
 	if err != nil {
 		return result{}, err
 	}

@@ -45,7 +45,7 @@ func (r relationshipReader) related(ctx context.Context) (bool, error) {
 	}
 	at := slices.IndexFunc(base.Relationships, func(rel policy.Relationship) bool {
 		views, expect := rel.Comparisons(r.req.Subject, actor)
-		return rel.Item == r.req.Item && moved.Holder(rel.Holder, rel.Item) == r.cfg.Self &&
+		return rel.Item == r.req.Item && moved.Holder(rel.Holder, rel.Item) == r.party.Self &&
 			slices.Equal(views, r.req.Views) && maps.Equal(expect, r.req.Expect) &&
 			rel.Applies(base.Law, r.req.Subject, actor, r.decision.at)
 	})
@@ -117,7 +117,7 @@ func (o OwnRequests) accounts(q grounds.Request, in inputs) (a accounts, err err
 	}
 	subject := party.SubjectKey(q.Subject)
 	actor := party.SubjectKey(in.Record.Request.Actor)
-	pair := []gm.Digest{o.b.cfg.Engine.Sum([]byte(subject + q.Subject.BirthDate + "\x00" + actor))}
+	pair := []gm.Digest{o.b.party.Engine.Sum([]byte(subject + q.Subject.BirthDate + "\x00" + actor))}
 	if in.Facts.Own.Proven && in.Facts.Own.Login != "" {
 		subject += actor
 	}
@@ -141,8 +141,8 @@ func (o OwnRequests) StillRelated(ctx context.Context, ref exchange.Relationship
 		return false, err
 	}
 	x := &incoming{Broker: o.b, from: q.Requester, req: q}
-	d := decision{at: x.cfg.Clock()}
-	if err := x.cfg.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+	d := decision{at: x.party.Clock()}
+	if err := x.party.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		d.inputs.Reading, err = x.party.Reader.Read(v, q)
 		return err
 	}); err != nil {

@@ -8,16 +8,12 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/material"
-	"xinqiao/exchange/internal/privacy/correction"
 	"xinqiao/exchange/internal/privacy/correction/disputed"
 	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/exchange/internal/supply/licence/refused"
 	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/policy"
 )
-
-// CorrectionsOf returns the broker's corrections.
-func CorrectionsOf(b *Broker) *correction.Service { return b.corrections }
 
 // withholdingReader releases nothing that the holder has reason to doubt: a field that it has reported as corrected,
 // or the licences of a subject for whom one is still to be issued or changed. The requester gets the error of any held

@@ -30,8 +30,8 @@ func (w *world) restore(dept exchange.Dept, edit func([]byte), kinds ...string) 
 		delete(s.store.rows, kind)
 	}
 	w.ok(recovery.Schedule(s.broker.db, 0))
-	s.broker.Recovery().Run(w.t.Context(), detailsFunc(func(to exchange.Dept, request []byte) ([]byte, error) {
-		response := must[[]byte](w.t)(w.sites[to].broker.Recovery().Details(w.t.Context(), dept, request))
+	s.broker.recovery.Run(w.t.Context(), detailsFunc(func(to exchange.Dept, request []byte) ([]byte, error) {
+		response := must[[]byte](w.t)(w.sites[to].broker.recovery.Details(w.t.Context(), dept, request))
 		edit(response)
 		return response, nil
 	}))
@@ -48,7 +48,7 @@ func TestRecovery(t *testing.T) {
 			w.ok(err)
 			sent := func(to exchange.Dept) bool {
 				request := canon.MustMarshal(map[int][]uint64{1: {0, 1 << 40, a.Receipt.Index}})
-				return bytes.Contains(must[[]byte](t)(h.Recovery().Details(t.Context(), to, request)), sealed)
+				return bytes.Contains(must[[]byte](t)(h.recovery.Details(t.Context(), to, request)), sealed)
 			}
 			if !sent(asker) || sent("gongan") {
 				t.Errorf("sent to the requester: %t, to a third department: %t", sent(asker), sent("gongan"))
@@ -56,7 +56,7 @@ func TestRecovery(t *testing.T) {
 			if w.erase(asker, entryOf(t, a)); sent(asker) {
 				t.Error("an erased detail is sent")
 			}
-			if _, err := h.Recovery().Details(t.Context(), asker, []byte("no CBOR")); !exchange.Is(err,
+			if _, err := h.recovery.Details(t.Context(), asker, []byte("no CBOR")); !exchange.Is(err,
 				exchange.Invalid) {
 				t.Errorf("a malformed request: %v", err)
 			}
@@ -111,7 +111,7 @@ func (w *world) wantLost(size uint64, vaultLost, item, issuing bool) {
 func lostLicences(t *testing.T, w *world) {
 	w.licences()
 	s := w.sites[holder]
-	backUp := func() { w.ok(licence.BeginBackup(s.broker.db, s.broker.cfg.Clock())) }
+	backUp := func() { w.ok(licence.BeginBackup(s.broker.db, s.broker.party.Clock())) }
 	backUp()
 	w.wantLost(0, true, false, false)
 	first := maps.Clone(s.store.rows["licencename"])
@@ -125,7 +125,7 @@ func lostLicences(t *testing.T, w *world) {
 	s.store.rows["licencename"] = first
 	delete(s.store.rows, store.KindLicence)
 	w.wantLost(0, true, true, false)
-	if err := s.broker.CheckLicence(t.Context(), licenceForm("A1", "married")); !exchange.Is(err, exchange.Conflict) {
+	if err := s.broker.licences.Check(t.Context(), licenceForm("A1", "married")); !exchange.Is(err, exchange.Conflict) {
 		t.Errorf("the revoked identifier: %v", err)
 	}
 	if l := w.issueLicence(licenceForm("A2", "married")); l.State != exchange.LicenceSuspended {
@@ -138,7 +138,7 @@ func lostUnmarkedLicences(_ *testing.T, w *world) {
 	s := w.sites[holder]
 	w.changeLicence(w.issueLicence(licenceForm("A1", "married")).ID, exchange.LicenceRevoked)
 	known := w.issueLicence(licenceForm("A2", "married"))
-	size := s.broker.cfg.Ledger.Size()
+	size := s.broker.party.Ledger.Size()
 	w.changeLicence(known.ID, exchange.LicenceRevoked)
 	w.wantLost(size, false, false, false)
 	w.wantLost(size, true, true, false)
@@ -157,13 +157,14 @@ func heldLicences(t *testing.T, w *world) {
 		}
 	}
 	hold(recovery.HoldIssuing)
-	wantHeld(b.IssueLicence(t.Context(), "register", licenceForm("A1", "married")))
+	wantHeld(b.licences.Issue(t.Context(), "register", licenceForm("A1", "married")))
 	hold(recovery.HoldItem + string(marriage))
 	w.issueLicence(licenceForm("A1", "married"))
 	w.asks(asker, "ZJ-HELD")
 	form := w.form(5)
 	form.Subject = stranger()
-	q := question(must[exchange.AuthorityInfo](t)(w.sites[asker].broker.Register(t.Context(), "counter", "c", form)).ID)
+	q := question(must[exchange.AuthorityInfo](t)(w.sites[asker].broker.consents.Register(t.Context(), "counter", "c",
+		form)).ID)
 	q.Subject = form.Subject
 	wantHeld(w.askWith("k", q))
 	hold()

@@ -20,14 +20,14 @@ func TestRefusal(t *testing.T) {
 		b, f := w.sites[asker].broker, w.form(5)
 		standing := w.consent(5)
 		no := exchange.Refusal{Provider: holder, Subject: wife(), Purposes: []exchange.Purpose{"social-subsidy", purpose}}
-		until := must[time.Time](t)(b.Refuse(t.Context(), "counter", no))
+		until := must[time.Time](t)(b.consents.Refuse(t.Context(), "counter", no))
 		w.sites[asker].restart()
 		b = w.sites[asker].broker
-		if got := must[time.Time](t)(b.Refused(t.Context(), "counter", no)); !got.Equal(until) || !until.Equal(w.now().Add(30*24*time.Hour)) {
+		if got := must[time.Time](t)(b.consents.Refused(t.Context(), "counter", no)); !got.Equal(until) || !until.Equal(w.now().Add(30*24*time.Hour)) {
 			t.Errorf("until %v, and asked later %v", until, got)
 		}
 		size := w.sites[asker].ledger.Size()
-		if _, err := b.Register(t.Context(), "counter", "again", f); exchange.AsError(err).Code != exchange.CodeRefused || w.sites[asker].ledger.Size() != size {
+		if _, err := b.consents.Register(t.Context(), "counter", "again", f); exchange.AsError(err).Code != exchange.CodeRefused || w.sites[asker].ledger.Size() != size {
 			t.Errorf("asked again: %v", err)
 		}
 		if got := w.refused(standing); got != nil {
@@ -40,29 +40,30 @@ func TestRefusal(t *testing.T) {
 		} {
 			f := w.form(5)
 			change(&f)
-			if _, err := b.Register(t.Context(), "counter", name, f); err != nil {
+			if _, err := b.consents.Register(t.Context(), "counter", name, f); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
-		if err := b.Reconsider(t.Context(), "counter", "stranger", no); exchange.AsError(err).Pointer != "/officer" {
+		if err := b.consents.Reconsider(t.Context(), "counter", "stranger",
+			no); exchange.AsError(err).Pointer != "/officer" {
 			t.Errorf("ended by nobody: %v", err)
 		}
 		before := len(w.viewings(asker))
-		if err := b.Reconsider(t.Context(), "counter", handler, no); err != nil {
+		if err := b.consents.Reconsider(t.Context(), "counter", handler, no); err != nil {
 			t.Fatal(err)
 		}
-		if on := w.viewings(asker); len(on) != before+1 || must[exchange.Viewing](t)(b.Viewed(on[before].ID, exchange.Viewing{})).For["officer"] != string(handler) {
+		if on := w.viewings(asker); len(on) != before+1 || must[exchange.Viewing](t)(b.views.Describe(on[before].ID, exchange.Viewing{})).For["officer"] != string(handler) {
 			t.Errorf("who has heard that they agree after all is not on record: %d viewings, %d before", len(on), before)
 		}
-		if _, err := b.Register(t.Context(), "counter", "after all", w.form(5)); err != nil {
+		if _, err := b.consents.Register(t.Context(), "counter", "after all", w.form(5)); err != nil {
 			t.Errorf("they agree after all: %v", err)
 		}
-		must[time.Time](t)(b.Refuse(t.Context(), "counter", no))
+		must[time.Time](t)(b.consents.Refuse(t.Context(), "counter", no))
 		w.pass(30 * 24 * time.Hour)
-		if got := must[time.Time](t)(b.Refused(t.Context(), "counter", no)); !got.IsZero() {
+		if got := must[time.Time](t)(b.consents.Refused(t.Context(), "counter", no)); !got.IsZero() {
 			t.Errorf("after 30 days: %v", got)
 		}
-		if _, err := b.Register(t.Context(), "counter", "later", w.form(5)); err != nil {
+		if _, err := b.consents.Register(t.Context(), "counter", "later", w.form(5)); err != nil {
 			t.Errorf("after 30 days: %v", err)
 		}
 	})
@@ -77,13 +78,17 @@ func TestWhoSaysNo(t *testing.T) {
 		own.Channel, own.Evidence, own.Officers = "subject_key", nil, nil
 		no := exchange.Refusal{Provider: holder, Subject: wife(), Purposes: []exchange.Purpose{purpose}}
 		ways := map[string]func(system string) error{
-			"may-ask": func(s string) error { _, err := b.Refused(t.Context(), s, no); return err },
+			"may-ask": func(s string) error { _, err := b.consents.Refused(t.Context(), s, no); return err },
 			"notice": func(s string) error {
-				_, _, err := b.Notice(t.Context(), s, f.Covered, "consent", policy.LangEN)
+				_, _, err := b.consents.Notice(t.Context(), s, f.Covered, "consent", policy.LangEN)
 				return err
 			},
-			"statement": func(s string) error { _, err := b.ToSign(t.Context(), s, own); return err },
-			"consent":   func(s string) error { _, err := b.Register(t.Context(), s, rand.Text(), f); return err },
+			"statement": func(s string) error { _, err := b.consents.ToSign(t.Context(), s, own); return err },
+			"consent": func(s string) error {
+				_, err := b.consents.Register(t.Context(), s, rand.Text(),
+					f)
+				return err
+			},
 		}
 		for name, ask := range ways {
 			if err := ask(name); err != nil || len(w.viewings(asker)) != 0 {
@@ -91,14 +96,14 @@ func TestWhoSaysNo(t *testing.T) {
 			}
 		}
 		w.setFate(func(exchange.Dept) fate { return refuse })
-		if _, err := b.Refuse(t.Context(), "counter", no); !exchange.Is(err, exchange.Unavailable) {
+		if _, err := b.consents.Refuse(t.Context(), "counter", no); !exchange.Is(err, exchange.Unavailable) {
 			t.Errorf("a no without a record: %v", err)
 		}
 		w.setFate(nil)
-		if until := must[time.Time](t)(b.Refused(t.Context(), "counter", no)); !until.IsZero() {
+		if until := must[time.Time](t)(b.consents.Refused(t.Context(), "counter", no)); !until.IsZero() {
 			t.Errorf("it counts until %v", until)
 		}
-		must[time.Time](t)(b.Refuse(t.Context(), "counter", no))
+		must[time.Time](t)(b.consents.Refuse(t.Context(), "counter", no))
 		systems, person := []string{"counter"}, ""
 		for name, ask := range ways {
 			systems = append(systems, name)
@@ -108,7 +113,7 @@ func TestWhoSaysNo(t *testing.T) {
 		}
 		var on []string
 		for _, e := range w.viewings(asker) {
-			v := must[exchange.Viewing](t)(b.Viewed(e.ID, exchange.Viewing{}))
+			v := must[exchange.Viewing](t)(b.views.Describe(e.ID, exchange.Viewing{}))
 			on = append(on, v.By)
 			if person = cmp.Or(person, v.For["person"]); v.For["refusals"] != string(holder) || v.For["person"] != person || person == "" {
 				t.Errorf("on record is %+v", v)
@@ -128,7 +133,7 @@ func TestLeftInPeace(t *testing.T) {
 		w.strict()
 		id := w.consent(5)
 		w.refused(id)
-		must[exchange.AuthorityInfo](t)(w.sites[holder].broker.Confirm(t.Context(), "post", id, exchange.Reply{Channel: "sms"}))
+		must[exchange.AuthorityInfo](t)(w.sites[holder].broker.consents.Confirm(t.Context(), "post", id, exchange.Reply{Channel: "sms"}))
 		if w.refused(w.consent(5)); len(w.inquiries(holder)) != 0 {
 			t.Error("asked again at once")
 		}
@@ -136,15 +141,15 @@ func TestLeftInPeace(t *testing.T) {
 		own := w.consent(5)
 		w.refused(own)
 		atWindow := exchange.Reply{Given: true, Channel: "window"}
-		if _, err := w.sites[holder].broker.Confirm(t.Context(), "counter", own, atWindow); exchange.AsError(err).Pointer != "/officer" {
+		if _, err := w.sites[holder].broker.consents.Confirm(t.Context(), "counter", own, atWindow); exchange.AsError(err).Pointer != "/officer" {
 			t.Errorf("said by nobody at a window: %v", err)
 		}
 		atWindow.Officer = handler
 		before := len(w.viewings(holder))
-		if info, err := w.sites[holder].broker.Confirm(t.Context(), "counter", own, atWindow); err != nil || info.Confirmation != exchange.Confirmed || w.refused(own) != nil {
+		if info, err := w.sites[holder].broker.consents.Confirm(t.Context(), "counter", own, atWindow); err != nil || info.Confirmation != exchange.Confirmed || w.refused(own) != nil {
 			t.Errorf("said by themselves: %+v, %v", info, err)
 		}
-		if on := w.viewings(holder); len(on) != before+1 || must[exchange.Viewing](t)(w.sites[holder].broker.Viewed(on[before].ID, exchange.Viewing{})).For["officer"] != string(handler) {
+		if on := w.viewings(holder); len(on) != before+1 || must[exchange.Viewing](t)(w.sites[holder].broker.views.Describe(on[before].ID, exchange.Viewing{})).For["officer"] != string(handler) {
 			t.Errorf("who has heard it is not on record: %d viewings, %d before", len(on), before)
 		}
 		w.pass(30 * 24 * time.Hour)
@@ -178,13 +183,13 @@ func TestRefusalCountsAlways(t *testing.T) {
 				}
 				meanwhile(w, id, denied)
 				w.inquiries(holder) // the system looks again before the person answers
-				if info := must[exchange.AuthorityInfo](t)(w.sites[holder].broker.Confirm(t.Context(), "post", id, exchange.Reply{Channel: "sms"})); info.Confirmation != exchange.Disowned {
+				if info := must[exchange.AuthorityInfo](t)(w.sites[holder].broker.consents.Confirm(t.Context(), "post", id, exchange.Reply{Channel: "sms"})); info.Confirmation != exchange.Disowned {
 					t.Errorf("%+v", info)
 				}
 				if w.refused(w.consent(5)); len(w.inquiries(holder)) != 0 {
 					t.Error("asked again at once")
 				}
-				if s := must[NoticeStats](t)(w.sites[holder].broker.NoticeStats(t.Context())); s.Unheard.All != 0 {
+				if s := countNotices(t, w.sites[holder].broker); s.Unheard.All != 0 {
 					t.Errorf("counted: %+v", s)
 				}
 			})

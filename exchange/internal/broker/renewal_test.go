@@ -59,7 +59,7 @@ func TestRenewalOnTheWay(t *testing.T) {
 						}
 						for _, d := range []exchange.Dept{holder, asker} {
 							a := w.accesses(d)[0]
-							if _, ok, err := w.sites[d].broker.Body(holder, a.id); err != nil || !ok {
+							if _, ok, err := w.sites[d].broker.party.Body(holder, a.id); err != nil || !ok {
 								t.Errorf("%s cannot read the detail of its first exchange: %t %v", d, ok, err)
 							}
 						}

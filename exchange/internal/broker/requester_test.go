@@ -326,7 +326,7 @@ func TestDenialTellsNothing(t *testing.T) {
 		"another's consent": func(w *world, s exchange.Subject) exchange.Question {
 			form := w.form(3)
 			form.Subject = person("99010119700101003")
-			q := question(must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.Register(w.t.Context(), "counter", "c", form)).ID)
+			q := question(must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.consents.Register(w.t.Context(), "counter", "c", form)).ID)
 			q.Subject = s
 			return q
 		},
@@ -360,7 +360,8 @@ func TestNotFoundedYet(t *testing.T) {
 	c.frames = nil
 	c.play(t, func(t *testing.T, w *world) {
 		b := w.sites[asker].broker
-		if _, err := b.Register(t.Context(), "counter", "c", w.form(5)); !exchange.Is(err, exchange.Unavailable) {
+		if _, err := b.consents.Register(t.Context(), "counter", "c", w.form(5)); !exchange.Is(err,
+			exchange.Unavailable) {
 			t.Errorf("a consent: %v", err)
 		}
 		if _, err := b.Ask(t.Context(), "counter", "q", question("")); !exchange.Is(err, exchange.Unavailable) {

@@ -51,12 +51,12 @@ func (w *world) backUp() *backup {
 func noNotes() []byte { return canon.MustMarshal(struct{}{}) }
 
 func (b *backup) connect() {
-	requester := b.sites[asker].reconfigure(func(c *Config) {
-		c.SendDisposals = func(ctx context.Context, to exchange.Dept, message []byte) ([]byte, error) {
+	requester := b.sites[asker].reconfigure(func(c *siteConfig) {
+		c.Send = func(ctx context.Context, to exchange.Dept, message []byte) ([]byte, error) {
 			if to != holder {
 				return noNotes(), nil
 			}
-			reply, err := DisposalsOf(b.sites[to].broker).Receive(ctx, asker, message)
+			reply, err := b.sites[to].broker.disposals.Receive(ctx, asker, message)
 			if b.holders != nil {
 				return b.holders(reply, err)
 			}
@@ -76,14 +76,14 @@ func (b *backup) putBack() (*Broker, []string) {
 	s.store.rows = cloneRows(b.rows)
 	b.connect()
 	holds := must[[]string](b.t)(s.broker.party.Lifecycle.Reconcile(b.t.Context(), b.since))
-	b.ok(s.broker.Recovery().Update(func(s *recovery.State) { s.Holds = holds }))
+	b.ok(s.broker.recovery.Update(func(s *recovery.State) { s.Holds = holds }))
 	return s.broker, holds
 }
 
 func (b *backup) run() (stop func()) {
 	ctx, cancel := context.WithCancel(b.t.Context())
 	var running sync.WaitGroup
-	running.Go(func() { DisposalsOf(b.sites[asker].broker).Run(ctx) })
+	running.Go(func() { b.sites[asker].broker.disposals.Run(ctx) })
 	return func() {
 		cancel()
 		running.Wait()
@@ -211,7 +211,7 @@ func disposalFromLedger(t *testing.T, w *world) {
 	w.certified()
 	requester, _ := b.putBack()
 	defer b.run()()
-	w.ok(DisposalsOf(requester).Certified(holder, []ledger.ID{entryOf(t, gone)}))
+	w.ok(requester.disposals.CertifiedHere(holder, []ledger.ID{entryOf(t, gone)}))
 	w.wantOnly(kept, gone)
 	if n := w.certified(); n != 1 {
 		t.Errorf("%d certificates for 1 disposal", n)
@@ -235,7 +235,7 @@ func disposalAfterBothRestores(t *testing.T, w *world) {
 	h.store.mu.Lock()
 	delete(h.store.rows, store.KindRestore)
 	h.store.mu.Unlock()
-	must[[]byte](t)(DisposalsOf(w.sites[asker].broker).Receive(t.Context(), holder, canon.MustMarshal(struct{}{})))
+	must[[]byte](t)(w.sites[asker].broker.disposals.Receive(t.Context(), holder, canon.MustMarshal(struct{}{})))
 	wait.Until(t, "the requester has told the restored holder", func() bool { return told.Load() == 3 })
 	stop()
 	b.putBack()
@@ -252,7 +252,8 @@ func earlyWithdrawalAfterRestore(t *testing.T, w *world) {
 	requester := w.sites[asker].broker
 	id, _, err := requester.party.Reader.OwnID(*form.Signature)
 	w.ok(err)
-	if _, err := requester.TakeBack(t.Context(), "app", id.String(), withdrawal); !exchange.Is(err, exchange.NotFound) {
+	if _, err := requester.consents.WithdrawSigned(t.Context(), "app", id.String(), withdrawal); !exchange.Is(err,
+		exchange.NotFound) {
 		t.Fatal(err)
 	}
 	b.putBack()
@@ -275,7 +276,7 @@ func forgedDisposal(t *testing.T, w *world) {
 	b.putBack()
 	defer b.run()()
 	w.wantOnly(kept, gone)
-	_, err := DisposalsOf(w.sites[holder].broker).Receive(t.Context(), asker, []byte("no CBOR"))
+	_, err := w.sites[holder].broker.disposals.Receive(t.Context(), asker, []byte("no CBOR"))
 	if !exchange.Is(err, exchange.Invalid) {
 		t.Errorf("a malformed message: %v", err)
 	}
@@ -299,7 +300,7 @@ func deferralsAfterRestore(t *testing.T, w *world) {
 	plain := w.asks(asker, "ZJ-3")
 	for _, a := range []exchange.Answer{older, newer} {
 		d := exchange.Deferral{Reason: exchange.ObstructsDuty, Until: w.now().Add(time.Minute), Supervisor: boss}
-		must[exchange.OwedNotice](t)(w.sites[asker].broker.DeferNotice(t.Context(), "counter", a.ID, d))
+		must[exchange.OwedNotice](t)(w.sites[asker].broker.notices.Defer(t.Context(), "counter", a.ID, d))
 	}
 	if _, holds := b.putBack(); len(holds) > 0 {
 		t.Errorf("holds: %v", holds)
@@ -321,11 +322,11 @@ func unmarkedDeferrals(t *testing.T, w *world) {
 	a := w.asks(asker, "ZJ-1")
 	requester, holds := b.putBack()
 	w.restore(asker, func([]byte) {})
-	_, _, err := requester.DueNotices(t.Context(), exchange.Page{})
+	_, _, err := requester.notices.Due(t.Context(), exchange.Page{})
 	if !slices.Equal(holds, []string{"notices"}) || exchange.AsError(err).Code != exchange.CodeRestored {
 		t.Errorf("holds %v, and the list gives %v", holds, err)
 	}
-	w.ok(requester.Recovery().Update(func(s *recovery.State) { s.Holds = nil }))
+	w.ok(requester.recovery.Update(func(s *recovery.State) { s.Holds = nil }))
 	w.wantDue(a)
 }
 
@@ -368,11 +369,11 @@ func refusalsAfterRestore(t *testing.T, w *world) {
 	queued := w.askLater(q)
 	earlier := exchange.Refusal{Provider: holder, Subject: stranger(), Purposes: []exchange.Purpose{purpose}}
 	later := exchange.Refusal{Provider: holder, Subject: wife(), Purposes: []exchange.Purpose{purpose}}
-	must[time.Time](t)(w.sites[asker].broker.Refuse(ctx, "counter", earlier))
+	must[time.Time](t)(w.sites[asker].broker.consents.Refuse(ctx, "counter", earlier))
 	b := w.backUp()
 	requester := w.sites[asker].broker
-	until := must[time.Time](t)(requester.Refuse(ctx, "counter", later))
-	w.ok(errors.Join(requester.Consents().Reconsider(ctx, "counter", handler, earlier),
+	until := must[time.Time](t)(requester.consents.Refuse(ctx, "counter", later))
+	w.ok(errors.Join(requester.consents.Reconsider(ctx, "counter", handler, earlier),
 		requester.Cancel(ctx, "counter", queued)))
 
 	requester, _ = b.putBack()
@@ -381,12 +382,15 @@ func refusalsAfterRestore(t *testing.T, w *world) {
 	if n := w.released(asker); n != 0 {
 		t.Errorf("a cancelled request got %d responses", n)
 	}
-	refused := func(f exchange.Refusal) time.Time { return must[time.Time](t)(requester.Refused(ctx, "counter", f)) }
+	refused := func(f exchange.Refusal) time.Time {
+		return must[time.Time](t)(requester.consents.Refused(ctx, "counter", f))
+	}
 	if !refused(later).Equal(until) || !refused(earlier).IsZero() {
 		t.Errorf("refused until %v, and after reconsidering until %v", refused(later), refused(earlier))
 	}
-	w.ok(requester.Consents().Reconsider(ctx, "counter", handler, later))
-	if until := must[time.Time](t)(requester.Refuse(ctx, "counter", earlier)); !refused(earlier).Equal(until) ||
+	w.ok(requester.consents.Reconsider(ctx, "counter", handler, later))
+	if until := must[time.Time](t)(requester.consents.Refuse(ctx, "counter",
+		earlier)); !refused(earlier).Equal(until) ||
 		!refused(later).IsZero() {
 		t.Error("a restored decision overrides a newer one")
 	}
@@ -403,7 +407,8 @@ func registrationsAfterRestore(t *testing.T, w *world) {
 		ids[key] = register(key).ID
 	}
 	requester := w.sites[asker].broker
-	must[exchange.AuthorityInfo](t)(requester.Withdraw(t.Context(), "counter", ids["withdrawn"], atWindow, "moved"))
+	must[exchange.AuthorityInfo](t)(requester.consents.Withdraw(t.Context(), "counter", ids["withdrawn"], atWindow,
+		"moved"))
 	w.narrow(ids["narrowed"], oneField())
 	b.putBack()
 	for key, want := range map[string]policy.AuthorityState{"withdrawn": policy.StateWithdrawn,
@@ -414,7 +419,8 @@ func registrationsAfterRestore(t *testing.T, w *world) {
 		}
 	}
 	requester = w.sites[asker].broker
-	must[exchange.AuthorityInfo](t)(requester.Withdraw(t.Context(), "counter", ids["untouched"], atWindow, "moved"))
+	must[exchange.AuthorityInfo](t)(requester.consents.Withdraw(t.Context(), "counter", ids["untouched"], atWindow,
+		"moved"))
 	if info := register("untouched"); info.State != "withdrawn" {
 		t.Errorf("the withdrawal of a lost consent has left its replacement %s", info.State)
 	}

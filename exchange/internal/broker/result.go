@@ -56,7 +56,7 @@ func denial(reasons ...exchange.Reason) result {
 
 // fault is a denial that the holder's operator has to fix. Only the log gets the cause.
 func (x *incoming) fault(code exchange.Code, cause string, err error) result {
-	x.cfg.Log.Error("a permitted exchange is denied: "+cause, "item", string(x.req.Item), "requester", string(x.from),
+	x.party.Log.Error("a permitted exchange is denied: "+cause, "item", string(x.req.Item), "requester", string(x.from),
 		"err", err, x.trace.Attr())
 	return denial(exchange.Reason{Code: code})
 }

@@ -23,14 +23,6 @@ type Rolls struct{ b *Broker }
 // RollsOf returns the Rolls of a broker.
 func RollsOf(b *Broker) Rolls { return Rolls{b} }
 
-// Receive takes a chunk of a roll that this department has admitted.
-func (r Rolls) Receive(ctx context.Context, from exchange.Dept, chunk []byte) ([]byte, error) {
-	return r.b.rolls.Receive(ctx, from, chunk)
-}
-
-// Run matches the received rolls until ctx ends.
-func (r Rolls) Run(ctx context.Context) { r.b.rolls.Run(ctx) }
-
 // Answered is Broker.Answered for either response of a match. A refusal has the reasons that would deny the match now.
 func (r Rolls) Answered(ctx context.Context, system, id string) (exchange.Answer, error) {
 	a, refusal := r.b.Answered(ctx, system, id)
@@ -70,7 +62,7 @@ func (r Rolls) MaySend(ctx context.Context, system, admission string) error {
 	if err != nil {
 		return err
 	}
-	if err := r.b.cfg.Ledger.AwaitCheckpoint(ctx, a.Receipt.Index+1); err != nil {
+	if err := r.b.party.Ledger.AwaitCheckpoint(ctx, a.Receipt.Index+1); err != nil {
 		return party.LedgerError(opRolls, err)
 	}
 	entry, err := ledger.ParseID(a.Receipt.Entry)
@@ -82,12 +74,12 @@ func (r Rolls) MaySend(ctx context.Context, system, admission string) error {
 
 // mayReceive is the holder's gate.
 func (r Rolls) mayReceive(ctx context.Context, admission ledger.ID) error {
-	return r.checkAdmitted(ctx, r.b.cfg.Self, admission)
+	return r.checkAdmitted(ctx, r.b.party.Self, admission)
 }
 
 // checkAdmitted fails unless an entry has admitted a roll, and the present facts would do so too.
 func (r Rolls) checkAdmitted(ctx context.Context, holder exchange.Dept, admission ledger.ID) error {
-	_, leaf, entry, err := r.b.cfg.Ledger.Await(ctx, holder, admission)
+	_, leaf, entry, err := r.b.party.Ledger.Await(ctx, holder, admission)
 	if err != nil {
 		return party.LedgerError(opRolls, err)
 	}
@@ -157,6 +149,6 @@ func (r Rolls) erase(a lifecycle.Access) error {
 
 // account returns the counter of a requester's admissions for an item, with the use that q adds at a time.
 func (r Rolls) account(q grounds.Request, at time.Time) (*account, error) {
-	return r.b.account(at.Add(exchange.MatchPeriod), []gm.Digest{r.b.cfg.Engine.Sum(q.ID[:])}, "matches",
+	return r.b.account(at.Add(exchange.MatchPeriod), []gm.Digest{r.b.party.Engine.Sum(q.ID[:])}, "matches",
 		string(q.Requester), string(q.Item))
 }

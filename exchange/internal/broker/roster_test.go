@@ -112,7 +112,7 @@ func TestOneKeyIsOnePerson(t *testing.T) {
 					t.Errorf("a consent before %s, %s: %v", name, channel, err)
 				}
 			}
-			if _, err := w.sites[asker].broker.RegisterDeceased(t.Context(), "counter", name, d); exchange.AsError(err).Pointer != "/officers/1" {
+			if _, err := w.sites[asker].broker.consents.RegisterDeceased(t.Context(), "counter", name, d); exchange.AsError(err).Pointer != "/officers/1" {
 				t.Errorf("a relative's application before %s: %v", name, err)
 			}
 		}
@@ -149,13 +149,14 @@ func refusedAtTheWindow(t *testing.T, gone func(*world)) {
 			err          error
 		}{
 			{"witness a consent", "/officers/0", fails(w.register("other", w.form(1)))},
-			{"witness a relative", "/officers/0", fails(b.RegisterDeceased(ctx, "counter", "dead", w.bereaved()))},
+			{"witness a relative", "/officers/0", fails(b.consents.RegisterDeceased(ctx, "counter", "dead",
+				w.bereaved()))},
 			{"declare an emergency", "/officer", fails(w.declare(w.urgent("120-1")))},
-			{"look for consents", "/officer", fails(b.Given(ctx, "counter", exchange.GivenSearch{Subject: wife(), Channel: "window", Officer: handler}))},
-			{"end a refusal", "/officer", b.Reconsider(ctx, "counter", handler, exchange.Refusal{Provider: holder, Subject: wife(), Purposes: w.form(1).Purposes})},
-			{"narrow", "/officer", fails(b.Narrow(ctx, "counter", id, atWindow, oneField()))},
-			{"withdraw", "/officer", fails(b.Withdraw(ctx, "counter", id, atWindow, "x"))},
-			{"withhold a notice", "/supervisor", fails(b.DeferNotice(ctx, "counter", answer.ID, exchange.Deferral{Reason: exchange.ObstructsDuty, Until: w.now().Add(time.Hour), Supervisor: boss}))},
+			{"look for consents", "/officer", fails(b.consents.SearchConsents(ctx, "counter", exchange.GivenSearch{Subject: wife(), Channel: "window", Officer: handler}))},
+			{"end a refusal", "/officer", b.consents.Reconsider(ctx, "counter", handler, exchange.Refusal{Provider: holder, Subject: wife(), Purposes: w.form(1).Purposes})},
+			{"narrow", "/officer", fails(b.consents.Narrow(ctx, "counter", id, atWindow, oneField()))},
+			{"withdraw", "/officer", fails(b.consents.Withdraw(ctx, "counter", id, atWindow, "x"))},
+			{"withhold a notice", "/supervisor", fails(b.notices.Defer(ctx, "counter", answer.ID, exchange.Deferral{Reason: exchange.ObstructsDuty, Until: w.now().Add(time.Hour), Supervisor: boss}))},
 		} {
 			if !exchange.Is(c.err, exchange.Invalid) || exchange.AsError(c.err).Pointer != c.pointer {
 				t.Errorf("they %s: %v", c.act, c.err)

@@ -22,7 +22,8 @@ func TestSharedFileOutlivesOneLicence(t *testing.T) {
 		content, file := scan()
 		w.licencesWith(&exchange.RowSpec{Key: exchange.ECertField, Max: 2}, scanned)
 		b := w.sites[holder].broker
-		w.ok(b.PlacePart(exchange.PartForm{Subject: wife(), Item: marriage, Part: file}, bytes.NewReader(content)))
+		w.ok(b.licences.StoreFile(exchange.PartForm{Subject: wife(), Item: marriage, Part: file},
+			bytes.NewReader(content)))
 		issue := func(serial string, until time.Time) exchange.Licence {
 			f := licenceForm(serial, "married")
 			f.ValidTo, f.Fields[2].Value = until, file.String()

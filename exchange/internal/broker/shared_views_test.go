@@ -16,7 +16,7 @@ func TestSharedViews(t *testing.T) {
 		begun := w.now()
 		index := func(ledger.Entry) {}
 		record := func(at exchange.Dept, secret, subject string) error {
-			return SharedViewsOf(w.sites[at].broker).Recorder(asker, []byte(secret), begun, index)(t.Context(),
+			return w.sites[at].broker.views.Shared(asker, []byte(secret), begun, index)(t.Context(),
 				exchange.Viewing{Action: "search", Sight: exchange.BySystem, By: "portal"}, subject)
 		}
 		adds := func(want int, when string, at exchange.Dept, secret, subject string) {
@@ -32,7 +32,7 @@ func TestSharedViews(t *testing.T) {
 		adds(0, "a member", holder, "a", wife().ID)
 		shared := w.viewings(holder)[0]
 		mark := func(at, author exchange.Dept) string {
-			v, err := SharedViewsOf(w.sites[at].broker).Describe(author, shared.ID, exchange.Viewing{})
+			v, err := w.sites[at].broker.views.DescribeEntry(author, shared.ID, exchange.Viewing{})
 			w.ok(err)
 			return v.For[exchange.LookedFor]
 		}
@@ -60,8 +60,8 @@ func TestSharedViews(t *testing.T) {
 
 		s := w.sites[holder]
 		authors := map[ledger.ID]exchange.Dept{}
-		s.reconfigure(func(c *Config) {
-			c.BodyErased = func(author exchange.Dept, entry ledger.ID) { authors[entry] = author }
+		s.reconfigure(func(c *siteConfig) {
+			c.Broker.BodyErased = func(author exchange.Dept, entry ledger.ID) { authors[entry] = author }
 		})
 		w.clock.Add((181 * 24 * time.Hour).Milliseconds())
 		w.ok(s.broker.views.Sweep(t.Context()))

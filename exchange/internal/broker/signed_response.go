@@ -89,6 +89,6 @@ func (s SignedResponses) RecordDownload(ctx context.Context, v exchange.Viewing,
 	if err != nil {
 		return 0, nil, err
 	}
-	index, _, _, err = s.b.cfg.Ledger.Await(ctx, s.b.party.Self, id)
+	index, _, _, err = s.b.party.Ledger.Await(ctx, s.b.party.Self, id)
 	return index, record, party.LedgerError("broker.RecordDownload", err)
 }

@@ -24,7 +24,7 @@ func (b *Broker) attachSignatures(r *grounds.Request, list []exchange.Signature,
 			}
 			sig, err := gm.ParseSignature(s.Value)
 			p.SignedAt, p.Signature = s.At.Unix(), sig
-			if why := r.Misigned(b.cfg.Engine, p); why != "" && batch != nil {
+			if why := r.Misigned(b.party.Engine, p); why != "" && batch != nil {
 				p.SignedAt, p.Signature = 0, gm.Signature{}
 			} else if why != "" || err != nil {
 				return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Ask", Pointer: fmt.Sprintf("/signatures/%d", i), Err: err,

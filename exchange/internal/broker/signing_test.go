@@ -71,7 +71,7 @@ func TestSignedQuestions(t *testing.T) {
 		var got [][]exchange.Operator
 		for _, a := range w.accesses(asker) {
 			for _, dept := range []exchange.Dept{holder, asker} {
-				raw, ok, err := w.sites[dept].broker.Body(holder, a.id)
+				raw, ok, err := w.sites[dept].broker.party.Body(holder, a.id)
 				if err != nil || !ok {
 					t.Fatal(ok, err)
 				}

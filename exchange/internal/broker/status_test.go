@@ -104,7 +104,7 @@ func TestListFollowsStatusUntilTheCommit(t *testing.T) {
 		w.licences()
 		l, s := w.issueLicence(licenceForm("A1", "married")), w.sites[holder]
 		w.licencesWith(&exchange.RowSpec{Key: exchange.ECertField, Max: 2})
-		s.broker = s.reconfigure(func(c *Config) { c.Source = licenceRows{s.source} })
+		s.broker = s.reconfigure(func(c *siteConfig) { c.Broker.Source = licenceRows{s.source} })
 		for rows, state := range []exchange.LicenceState{exchange.LicenceSuspended, exchange.LicenceValid} {
 			s.once("holder-after-outbox", func() { w.changeLicence(l.ID, state) })
 			a := must[exchange.Answer](t)(w.askWith(string(state), question(w.consent(1))))

@@ -29,7 +29,7 @@ func EntryOfExchange(b *Broker, id string) (index uint64, ok bool, err error) {
 	if err != nil || !ok {
 		return 0, false, err
 	}
-	return b.cfg.Ledger.Lookup(stored.Author, stored.Entry)
+	return b.party.Ledger.Lookup(stored.Author, stored.Entry)
 }
 
 // answerRecord is exchange.Answer in its stored form.

@@ -70,7 +70,7 @@ func (c *Copy) acceptTable(ctx context.Context) error {
 		return nil
 	}
 	var item exchange.CatalogueItem
-	if err := c.b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
+	if err := c.b.party.Ledger.Read(ctx, func(v *ledger.View) error {
 		item, _ = c.b.party.Reader.Holdings(v, c.answer.Author).Item(c.answer.Answer.Item)
 		return nil
 	}); err != nil {
@@ -93,7 +93,7 @@ func (c *Copy) verifiedPiece(ctx context.Context, n int) ([]byte, error) {
 		return nil, err
 	}
 	want := c.hashes[n*gm.HashSize : (n+1)*gm.HashSize]
-	if len(piece) != c.file.Length(n) || !equalSum(c.b.cfg.Engine.Sum(piece), want) {
+	if len(piece) != c.file.Length(n) || !equalSum(c.b.party.Engine.Sum(piece), want) {
 		return nil, invalidReply(exchange.CodeMaterial, "a chunk of the attachment differs from what the issuer signed",
 			nil)
 	}

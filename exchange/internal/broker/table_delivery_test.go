@@ -25,7 +25,7 @@ func TestHolderDeniesAnotherArea(t *testing.T) {
 		form.Subject = area
 		law := must[profile.Profile](t)(site.broker.party.Law(t.Context()))
 		duty := must[authority.Record](t)(authority.FromDuty(authority.ID{1}, asker, form, law,
-			site.broker.cfg.Clock()))
+			site.broker.party.Clock()))
 		q := w.request(question(site.forgeBasis(duty)))
 		q.Subject = area
 		out := must[[]byte](t)(w.sites[holder].broker.Answer(t.Context(), asker, w.signed(site.member, q)))

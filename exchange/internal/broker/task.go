@@ -70,7 +70,7 @@ func taskLock(id ledger.ID) string { return "task\x00" + string(id[:]) }
 
 // taskID is the same for the same system and key, whatever failed in between.
 func (b *Broker) taskID(system, key string) (ledger.ID, error) {
-	tag, err := b.cfg.Keys.LocalTag("task", []byte(system+"\x00"+key))
+	tag, err := b.party.Keys.LocalTag("task", []byte(system+"\x00"+key))
 	return ledger.ID(tag[:len(ledger.ID{})]), err
 }
 
@@ -116,12 +116,12 @@ func (b *Broker) AskLater(ctx context.Context, system, key string, q exchange.Qu
 	if err := t.deniedIn(a); err != nil {
 		return a, err
 	}
-	now := b.cfg.Clock()
+	now := b.party.Clock()
 	t.Pause, t.Until = firstPause.Milliseconds(), now.Add(taskLife).UnixMilli()
 	if t.Question, err = json.Marshal(q); err != nil {
 		return exchange.Answer{}, err
 	}
-	b.cfg.Log.Info("request queued for asynchronous processing", "system", system, "exchange", id.String(),
+	b.party.Log.Info("request queued for asynchronous processing", "system", system, "exchange", id.String(),
 		"holder", string(q.Holder), tracing.From(ctx).Attr())
 	return exchange.Answer{ID: id.String(), Holder: q.Holder, Item: q.Item}, b.keepTask(id, t)
 }
@@ -179,11 +179,11 @@ func (b *Broker) keepTask(id ledger.ID, t task) error {
 		}
 		completed := event.Draft{Type: exchange.EventExchangeCompleted, Ref: id.String(),
 			Audience: event.Asker(t.System)}
-		expires := records.Timer{At: b.cfg.Clock().Add(party.KeyLife), Key: id[:]}
+		expires := records.Timer{At: b.party.Clock().Add(party.KeyLife), Key: id[:]}
 		return b.party.Journal.Commit([]event.Draft{completed}, ended, b.queues.tasks.Done(id[:]),
 			b.expiry.tasks.Set(expires))
 	}
-	next := records.Stamp{At: b.cfg.Clock().Add(time.Duration(t.Pause) * time.Millisecond), Label: t.System}
+	next := records.Stamp{At: b.party.Clock().Add(time.Duration(t.Pause) * time.Millisecond), Label: t.System}
 	return b.tables.tasks.Put(id[:], t, b.queues.tasks.Enqueue(id[:], next))
 }
 
@@ -231,9 +231,9 @@ func (b *Broker) Cancel(ctx context.Context, system, id string) error {
 	if cancelled, err := b.cancel(eid); err != nil || !cancelled {
 		return err
 	}
-	b.cfg.Log.Info("request cancelled", "system", system, "exchange", id)
+	b.party.Log.Info("request cancelled", "system", system, "exchange", id)
 	if err := b.party.Mark(ctx, lifecycle.Mark{Topic: cancelTopic, ID: eid}); err != nil { // it needs no quorum
-		b.cfg.Log.Warn("failed to mark a cancellation on the ledger; repeat it after a restore", "exchange", id,
+		b.party.Log.Warn("failed to mark a cancellation on the ledger; repeat it after a restore", "exchange", id,
 			"err", err)
 	}
 	return nil
@@ -263,7 +263,7 @@ func (b *Broker) repeatCancellations(_ context.Context, restore lifecycle.Restor
 			return err
 		}
 		if !known { // it is newer than the backup, and a retry must not queue it again
-			expires := records.Timer{At: b.cfg.Clock().Add(party.KeyLife), Key: m.ID[:]}
+			expires := records.Timer{At: b.party.Clock().Add(party.KeyLife), Key: m.ID[:]}
 			return b.tables.tasks.Put(m.ID[:], task{}.cancelled(), b.expiry.tasks.Set(expires))
 		}
 		_, err = b.cancel(m.ID)
@@ -273,7 +273,7 @@ func (b *Broker) repeatCancellations(_ context.Context, restore lifecycle.Restor
 
 // TaskLoop asks what systems have left to this node, until ctx ends.
 func (b *Broker) TaskLoop(ctx context.Context) {
-	b.queues.tasks.Every(ctx, b.cfg.Log, askEvery, "failed to retry asynchronous requests", b.askDue)
+	b.queues.tasks.Every(ctx, b.party.Log, askEvery, "failed to retry asynchronous requests", b.askDue)
 }
 
 func (b *Broker) askDue(ctx context.Context) error {
@@ -281,7 +281,7 @@ func (b *Broker) askDue(ctx context.Context) error {
 		id := ledger.ID(job.Key)
 		err := b.askAgain(ctx, id)
 		if err != nil && ctx.Err() == nil {
-			b.cfg.Log.Warn("failed to send an asynchronous request", "exchange", id.String(), "err", err)
+			b.party.Log.Warn("failed to send an asynchronous request", "exchange", id.String(), "err", err)
 		}
 		return err
 	})
@@ -299,7 +299,7 @@ func (b *Broker) askAgain(ctx context.Context, id ledger.ID) error {
 		return err
 	}
 	if !t.Denied.IsZero() { // erased before the question was kept, perhaps
-		if _, gone, err := b.cfg.Ledger.Erased(q.Holder, t.Denied); err != nil {
+		if _, gone, err := b.party.Ledger.Erased(q.Holder, t.Denied); err != nil {
 			return err
 		} else if gone {
 			return b.keepTask(id, t.erased())
@@ -321,7 +321,7 @@ func (b *Broker) askAgain(ctx context.Context, id ledger.ID) error {
 	}
 	if t.Waits {
 		heard := ""
-		if err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
+		if err := b.party.Ledger.Read(ctx, func(v *ledger.View) error {
 			heard = grounds.Heard(v, q.Authority)
 			return nil
 		}); err != nil {
@@ -330,20 +330,20 @@ func (b *Broker) askAgain(ctx context.Context, id ledger.ID) error {
 		if heard != "" { // kept before it is asked, so that a stop in between asks nothing twice
 			t.Waits, t.Round, t.Pause = false, t.Round+1, 0
 		}
-		if heard != "" || b.cfg.Clock().UnixMilli() < t.Until {
+		if heard != "" || b.party.Clock().UnixMilli() < t.Until {
 			return b.keepTask(id, t)
 		}
 	}
 	trace := tracing.New() // the caller's trace id is not stored
 	a, err := b.Ask(tracing.With(ctx, trace), t.System, t.key(), q)
-	b.cfg.Log.Info("asynchronous request retried", "system", t.System, "exchange", id.String(), "code", codeOf(err),
+	b.party.Log.Info("asynchronous request retried", "system", t.System, "exchange", id.String(), "code", codeOf(err),
 		trace.Attr())
 	t.Waits = awaitsWord(a, err)
 	if err := t.deniedIn(a); err != nil {
 		return err
 	}
 	switch {
-	case b.cfg.Clock().UnixMilli() >= t.Until && (t.Waits || party.IsTransient(err)):
+	case b.party.Clock().UnixMilli() >= t.Until && (t.Waits || party.IsTransient(err)):
 		t.Question, t.Failed = nil, &failed{exchange.Expired, exchange.CodeExpired,
 			"no response arrived within seven days"}
 	case t.Waits || party.IsTransient(err):

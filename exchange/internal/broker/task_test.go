@@ -152,7 +152,7 @@ func TestAskLaterForAWord(t *testing.T) {
 				t.Errorf("before: %+v, %v", a, err)
 			}
 			denied := len(w.accesses(asker))
-			must[exchange.AuthorityInfo](t)(w.sites[holder].broker.Confirm(t.Context(), "counter", consent, exchange.Reply{Given: given, Channel: "sms"}))
+			must[exchange.AuthorityInfo](t)(w.sites[holder].broker.consents.Confirm(t.Context(), "counter", consent, exchange.Reply{Given: given, Channel: "sms"}))
 			w.delivered()
 			w.asked(time.Minute)
 			w.asked(time.Minute)
@@ -186,7 +186,7 @@ func TestAskLaterErased(t *testing.T) {
 					w.ok(w.sites[asker].broker.Forget(holder, denial))
 					w.wantDetail(asker)
 				}
-				must[exchange.AuthorityInfo](t)(w.sites[holder].broker.Confirm(t.Context(), "counter", consent, exchange.Reply{Given: true, Channel: "sms"}))
+				must[exchange.AuthorityInfo](t)(w.sites[holder].broker.consents.Confirm(t.Context(), "counter", consent, exchange.Reply{Given: true, Channel: "sms"}))
 				w.delivered()
 				w.asked(time.Hour)
 				if _, err := w.outcome("counter", id); exchange.AsError(err).Code != exchange.CodeErased || len(w.accesses(asker)) != 1 {

@@ -19,7 +19,7 @@ func (x *outgoing) call(ctx context.Context) ([]byte, error) {
 	ctx = tracing.With(ctx, tracing.New())
 	x.noteID(ctx)
 	reply, err := x.cfg.Peer.Ask(ctx, x.question.Holder, x.sent.Request)
-	x.cfg.Log.Info("exchange request sent", "holder", string(x.question.Holder), "code", codeOf(err),
+	x.party.Log.Info("exchange request sent", "holder", string(x.question.Holder), "code", codeOf(err),
 		tracing.From(ctx).Attr())
 	return reply, err
 }
@@ -63,7 +63,7 @@ func (x *incoming) logAnswer(ctx context.Context, err error) {
 	if err == nil && x.released != nil {
 		result = slog.String("outcome", x.released.entry.Access.Outcome.String())
 	}
-	x.cfg.Log.LogAttrs(ctx, level, "exchange request handled", slog.String("requester", string(x.from)), result,
+	x.party.Log.LogAttrs(ctx, level, "exchange request handled", slog.String("requester", string(x.from)), result,
 		x.trace.Attr())
 }
 

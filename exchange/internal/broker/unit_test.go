@@ -36,7 +36,7 @@ func (w *world) consentFor(u exchange.Unit, reads uint32) string {
 	w.t.Helper()
 	f := w.form(reads)
 	f.Unit = u
-	return must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.Register(w.t.Context(), "counter", rand.Text(), f)).ID
+	return must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.consents.Register(w.t.Context(), "counter", rand.Text(), f)).ID
 }
 
 // body is the detail that a party keeps of the newest access.
@@ -44,7 +44,7 @@ func (w *world) body(dept exchange.Dept) ledger.Body {
 	w.t.Helper()
 	list := w.accesses(dept)
 	id := list[len(list)-1].id
-	sealed, ok, err := w.sites[dept].broker.SealedBody(holder, id)
+	sealed, ok, err := w.sites[dept].broker.party.SealedBody(holder, id)
 	if err != nil || !ok {
 		w.t.Fatal(ok, err)
 	}
@@ -108,18 +108,19 @@ func TestUnitsOwn(t *testing.T) {
 		q.Unit, q.Operator = town, townsman
 		answer := must[exchange.Answer](t)(w.askWith("k", q))
 		for u, want := range map[exchange.Unit]bool{town: true, village: false, "": false} {
-			if err := b.Belongs(id, u); (err == nil) != want || err != nil && !exchange.Is(err, exchange.NotFound) {
+			if err := b.consents.CheckUnit(id, u); (err == nil) != want || err != nil &&
+				!exchange.Is(err, exchange.NotFound) {
 				t.Errorf("the consent for %q: %v", u, err)
 			}
-			if err := b.OwedBy(answer.ID, u); (err == nil) != want || err != nil && !exchange.Is(err, exchange.NotFound) {
+			if err := b.notices.CheckUnit(answer.ID, u); (err == nil) != want || err != nil && !exchange.Is(err, exchange.NotFound) {
 				t.Errorf("the notice for %q: %v", u, err)
 			}
 		}
-		if err := b.Belongs(w.consent(1), town); !exchange.Is(err, exchange.NotFound) {
+		if err := b.consents.CheckUnit(w.consent(1), town); !exchange.Is(err, exchange.NotFound) {
 			t.Errorf("the bureau's consent: %v", err)
 		}
-		receipt := must[string](t)(b.PrintedReceipt(t.Context(), id))
-		if n := strings.Count(receipt, "zhujian "+string(town)); n < 2 || strings.Contains(must[string](t)(b.PrintedReceipt(t.Context(), w.consentFor("", 1))), string(town)) {
+		receipt := must[string](t)(b.consents.PrintedReceipt(t.Context(), id))
+		if n := strings.Count(receipt, "zhujian "+string(town)); n < 2 || strings.Contains(must[string](t)(b.consents.PrintedReceipt(t.Context(), w.consentFor("", 1))), string(town)) {
 			t.Errorf("the receipt for the person names the unit %d times", n)
 		}
 		due := w.due()
@@ -237,14 +238,14 @@ func TestUnitsLeaveRoom(t *testing.T) {
 		w.consentFor(town, 1)
 		f := w.form(1)
 		f.Unit = town
-		if _, err := b.Register(t.Context(), "counter", "one more", f); exchange.AsError(err).Code != exchange.CodeRecords {
+		if _, err := b.consents.Register(t.Context(), "counter", "one more", f); exchange.AsError(err).Code != exchange.CodeRecords {
 			t.Errorf("one more than it may: %v", err)
 		}
 		w.consentFor(village, 1)
 		w.consent(1)
 		w.pass(24 * time.Hour)
 		f.NotAfter = w.now().Add(time.Hour)
-		if _, err := b.Register(t.Context(), "counter", "tomorrow", f); err != nil {
+		if _, err := b.consents.Register(t.Context(), "counter", "tomorrow", f); err != nil {
 			t.Error(err)
 		}
 	})

@@ -27,11 +27,11 @@ func TestUpload(t *testing.T) {
 		f := exchange.FileForm{Subject: wife(), Item: marriage, Hash: file.Hash, Size: file.Size}
 		begin := func() exchange.Upload {
 			t.Helper()
-			return must[exchange.Upload](t)(s.broker.Upload(t.Context(), "register", f))
+			return must[exchange.Upload](t)(s.broker.licences.Upload(t.Context(), "register", f))
 		}
 		u := begin()
 		send := func(system string, n int, piece []byte) error {
-			got, err := s.broker.Receive(t.Context(), system, u.ID, n, piece)
+			got, err := s.broker.licences.Receive(t.Context(), system, u.ID, n, piece)
 			if err == nil {
 				u = got
 			}
@@ -79,31 +79,34 @@ func TestUploadRefused(t *testing.T) {
 		content, file := scan()
 		s := w.sites[holder]
 		f := exchange.FileForm{Subject: wife(), Item: marriage, Hash: file.Pieces, Size: file.Size}
-		u := must[exchange.Upload](t)(s.broker.Upload(t.Context(), "register", f))
+		u := must[exchange.Upload](t)(s.broker.licences.Upload(t.Context(), "register", f))
 		var err error
 		for n := range file.Count() {
-			_, err = s.broker.Receive(t.Context(), "register", u.ID, n, content[n*exchange.PieceSize:][:file.Length(n)])
+			_, err = s.broker.licences.Receive(t.Context(), "register", u.ID, n,
+				content[n*exchange.PieceSize:][:file.Length(n)])
 		}
 		if !exchange.Is(err, exchange.Invalid) || len(s.source.staged)+len(s.source.files) != 0 {
 			t.Errorf("another hash: %v, and %d pieces stay", err, len(s.source.staged))
 		}
 		for i := range maxUploads {
 			f.Size = int64(i + 1)
-			u = must[exchange.Upload](t)(s.broker.Upload(t.Context(), "register", f))
+			u = must[exchange.Upload](t)(s.broker.licences.Upload(t.Context(), "register", f))
 		}
-		must[exchange.Upload](t)(s.broker.Upload(t.Context(), "register", f)) // one of them
+		must[exchange.Upload](t)(s.broker.licences.Upload(t.Context(), "register", f)) // one of them
 		f.Size++
-		if _, err := s.broker.Upload(t.Context(), "register", f); !exchange.Is(err, exchange.Unavailable) {
+		if _, err := s.broker.licences.Upload(t.Context(), "register", f); !exchange.Is(err, exchange.Unavailable) {
 			t.Errorf("one more: %v", err)
 		}
 		w.advance(stalledFor)
-		must[exchange.Upload](t)(s.broker.Upload(t.Context(), "register", f)) // in the place of those that stalled
+		must[exchange.Upload](t)(s.broker.licences.Upload(t.Context(), "register",
+			f)) // in the place of those that stalled
 		w.advance(unusedFor)
 		w.ok(s.broker.licences.Sweep(t.Context()))
-		if _, err := s.broker.Receive(t.Context(), "register", u.ID, 0, nil); !exchange.Is(err, exchange.NotFound) {
+		if _, err := s.broker.licences.Receive(t.Context(), "register", u.ID, 0, nil); !exchange.Is(err,
+			exchange.NotFound) {
 			t.Errorf("after a day: %v", err)
 		}
-		must[exchange.Upload](t)(s.broker.Upload(t.Context(), "register", f))
+		must[exchange.Upload](t)(s.broker.licences.Upload(t.Context(), "register", f))
 	})
 }
 
@@ -114,10 +117,10 @@ func TestResumedUploadStays(t *testing.T) {
 		_, file := scan()
 		s := w.sites[holder]
 		for i := range int64(3) {
-			must[exchange.Upload](t)(s.broker.Upload(t.Context(), "register", exchange.FileForm{Subject: wife(), Item: marriage, Hash: file.Hash, Size: i + 1}))
+			must[exchange.Upload](t)(s.broker.licences.Upload(t.Context(), "register", exchange.FileForm{Subject: wife(), Item: marriage, Hash: file.Hash, Size: i + 1}))
 		}
 		w.advance(unusedFor)
-		until := uint64(s.broker.cfg.Clock().Add(unusedFor).UnixMilli())
+		until := uint64(s.broker.party.Clock().Add(unusedFor).UnixMilli())
 		s.store.setFault(func(kind string) (fails, done bool) {
 			for id, raw := range s.store.rows[store.KindUpload] { // a piece of each has come
 				s.store.rows[store.KindUpload][id] = append(binary.BigEndian.AppendUint64(nil, until), raw[8:]...)

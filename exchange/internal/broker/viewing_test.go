@@ -41,7 +41,7 @@ func TestWhoLooked(t *testing.T) {
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		s := w.sites[holder]
 		look := func(action, who, subject string, at map[string]string) error {
-			return s.broker.View(t.Context(), exchange.Viewing{Action: action, Entries: 3, Sight: exchange.ByOfficer, By: who, For: at}, subject)
+			return s.broker.views.Record(t.Context(), exchange.Viewing{Action: action, Entries: 3, Sight: exchange.ByOfficer, By: who, For: at}, subject)
 		}
 		want := func(when string, n int) ledger.Entry {
 			t.Helper()
@@ -90,12 +90,12 @@ func TestWhoLooked(t *testing.T) {
 		w.ok(look("search", "li", "", map[string]string{"case": "too many"}))
 		want("on the next day", 9)
 
-		got, err := s.broker.Viewed(first.ID, exchange.Viewing{Action: "search", Entries: 3})
+		got, err := s.broker.views.Describe(first.ID, exchange.Viewing{Action: "search", Entries: 3})
 		w.ok(err)
 		if diff := cmp.Diff(exchange.Viewing{Action: "search", Entries: 3, Sight: exchange.ByOfficer, By: "li", For: inCase}, got); diff != "" {
 			t.Error(diff)
 		}
-		if got, err := w.sites[asker].broker.Viewed(first.ID, exchange.Viewing{}); err != nil || got.By != "" || got.For != nil {
+		if got, err := w.sites[asker].broker.views.Describe(first.ID, exchange.Viewing{}); err != nil || got.By != "" || got.For != nil {
 			t.Errorf("another department knows who has looked: %+v, %v", got, err)
 		}
 		w.committedTo(s, first)
@@ -109,17 +109,17 @@ func TestListsOfPeople(t *testing.T) {
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		b := w.sites[asker].broker
 		w.setFate(func(exchange.Dept) fate { return refuse })
-		w.ok(b.Lists(t.Context(), "sms", "due", 0))
-		if err := b.Lists(t.Context(), "sms", "due", 1); !exchange.Is(err, exchange.Unavailable) {
+		w.ok(b.views.RecordList(t.Context(), "sms", "due", 0))
+		if err := b.views.RecordList(t.Context(), "sms", "due", 1); !exchange.Is(err, exchange.Unavailable) {
 			t.Errorf("people are listed without a record: %v", err)
 		}
 		w.setFate(nil)
 		w.sites[asker].exhaustViews("sms")
 		for i := range 30 {
-			w.ok(b.Lists(t.Context(), "sms", "due", i+1))
+			w.ok(b.views.RecordList(t.Context(), "sms", "due", i+1))
 			w.pass(time.Minute)
 		}
-		w.ok(b.Lists(t.Context(), "sms", "inquiries", 1))
+		w.ok(b.views.RecordList(t.Context(), "sms", "inquiries", 1))
 		if n := len(w.viewings(asker)); n != 3 {
 			t.Errorf("%d viewings, want 3", n)
 		}
@@ -152,11 +152,11 @@ func TestLookedForPerson(t *testing.T) {
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		s := w.sites[holder]
 		for _, look := range []struct{ who, subject string }{{"li", wife().ID}, {"wang", wife().ID}, {"li", stranger().ID}} {
-			w.ok(s.broker.View(t.Context(), exchange.Viewing{Action: "search", Sight: exchange.BySystem, By: look.who}, look.subject))
+			w.ok(s.broker.views.Record(t.Context(), exchange.Viewing{Action: "search", Sight: exchange.BySystem, By: look.who}, look.subject))
 		}
 		marks := func() (list []string) {
 			for _, e := range w.viewings(holder) {
-				v, err := s.broker.Viewed(e.ID, exchange.Viewing{})
+				v, err := s.broker.views.Describe(e.ID, exchange.Viewing{})
 				w.ok(err)
 				list = append(list, v.For["person"])
 			}
@@ -172,8 +172,8 @@ func TestLookedForPerson(t *testing.T) {
 			}
 		}
 		var closed []ledger.ID
-		s.reconfigure(func(c *Config) {
-			c.BodyErased = func(_ exchange.Dept, entry ledger.ID) { closed = append(closed, entry) }
+		s.reconfigure(func(c *siteConfig) {
+			c.Broker.BodyErased = func(_ exchange.Dept, entry ledger.ID) { closed = append(closed, entry) }
 		})
 		w.clock.Add((180*24*time.Hour - time.Second).Milliseconds())
 		w.ok(s.broker.views.Sweep(t.Context()))

@@ -72,7 +72,7 @@ func (s standing) Recorded(ctx context.Context, msg []byte, change ledger.ID) ([
 	if err != nil || !known {
 		return nil, err
 	}
-	if err := x.cfg.CatchUp(ctx); err != nil {
+	if err := x.party.CatchUp(ctx); err != nil {
 		return nil, err
 	}
 	if _, committed, err := x.party.EntryStatus(p.entry.ID); err != nil || !committed {
@@ -91,7 +91,7 @@ func (s standing) Release(ctx context.Context, msg []byte, change ledger.ID) ([]
 		return nil, err
 	}
 	// Even a stale entry would show the requester that the record has changed, so the decision must not lag.
-	if err := x.cfg.CatchUp(ctx); err != nil {
+	if err := x.party.CatchUp(ctx); err != nil {
 		return nil, err
 	}
 	return retryIfStale(func() ([]byte, error) {
@@ -110,7 +110,7 @@ func (s standing) Release(ctx context.Context, msg []byte, change ledger.ID) ([]
 // decideChange evaluates a watch by the current facts. A denial is an error and gets no entry, because the entry would
 // disclose the change.
 func (x *incoming) decideChange(ctx context.Context) (decision, error) {
-	d := decision{at: x.cfg.Clock()}
+	d := decision{at: x.party.Clock()}
 	denied := &exchange.Error{Kind: exchange.Denied, Code: exchange.DenyMember, Op: "broker.Watch",
 		Msg: "the change may not be reported now"}
 	requester, err := x.party.Member(ctx, x.from)
@@ -140,7 +140,7 @@ func (s standing) Receive(ctx context.Context, holder exchange.Dept, digest gm.D
 	}
 	within, cancel := context.WithTimeout(ctx, b.cfg.AnswerWithin)
 	defer cancel()
-	if _, r.leaf, r.entry, err = b.cfg.Ledger.Await(within, holder, r.reply.Entry); err != nil {
+	if _, r.leaf, r.entry, err = b.party.Ledger.Await(within, holder, r.reply.Entry); err != nil {
 		return got, party.LedgerError("broker.Watch", err)
 	}
 	entry := r.entry
@@ -148,7 +148,7 @@ func (s standing) Receive(ctx context.Context, holder exchange.Dept, digest gm.D
 	if exchange.Is(err, exchange.Unavailable) {
 		return got, err
 	}
-	if err != nil || grounds.Digest(b.cfg.Engine, detail.Request) != digest {
+	if err != nil || grounds.Digest(b.party.Engine, detail.Request) != digest {
 		return got, invalidReply(exchange.CodeBinding, "the entry's detail is not of this watch", err)
 	}
 	if r.req, err = party.ReadUnverified(detail.Request); err == nil {
@@ -203,7 +203,7 @@ func (s standing) Obstacles(ctx context.Context, msg []byte) (reasons []exchange
 	if err != nil {
 		return nil, err
 	}
-	err = s.b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
+	err = s.b.party.Ledger.Read(ctx, func(v *ledger.View) error {
 		r, unreadable := s.b.party.Reader.Read(v, q)
 		if unreadable != nil {
 			reasons = []exchange.Reason{{Code: exchange.DenyUndetermined}}

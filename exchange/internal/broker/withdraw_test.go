@@ -25,7 +25,7 @@ import (
 // withdrawBy has a department take back the consent.
 func (w *world) withdrawBy(dept exchange.Dept, id string) {
 	w.t.Helper()
-	info := must[exchange.AuthorityInfo](w.t)(w.sites[dept].broker.Withdraw(w.t.Context(), "counter", id, atWindow, "changed my mind"))
+	info := must[exchange.AuthorityInfo](w.t)(w.sites[dept].broker.consents.Withdraw(w.t.Context(), "counter", id, atWindow, "changed my mind"))
 	if info.State != string(policy.StateWithdrawn) {
 		w.t.Errorf("withdrawn by %s: %s", dept, info.State)
 	}
@@ -268,7 +268,7 @@ func TestHostileCatalogue(t *testing.T) {
 				if got := must[exchange.Answer](t)(w.askWith("k", question(id))); got.Outcome != exchange.Allowed {
 					t.Errorf("%v because of %v", got.Outcome, got.Reasons)
 				}
-				for _, item := range must[[]exchange.CatalogueItem](t)(w.sites[asker].broker.Catalogue(t.Context())) {
+				for _, item := range must[[]exchange.CatalogueItem](t)(w.sites[asker].broker.party.Catalogue(t.Context())) {
 					if item.Holder == holder && len(item.Fields) < 2 {
 						t.Error("the catalogue shows the holder's item as another listed it")
 					}
@@ -295,7 +295,7 @@ func TestSharedItem(t *testing.T) {
 			exchange.CatalogueField{Name: "status"}).Fields
 		b := w.sites[holder].broker
 		for range 2 { // what is cached stays what it was
-			words := must[rule.Vocabulary](t)(b.Words(t.Context()))
+			words := must[rule.Vocabulary](t)(b.party.Words(t.Context()))
 			for _, listed := range words.Items {
 				if listed.Item == item && !cmp.Equal(listed.Fields, want) {
 					t.Error(cmp.Diff(listed.Fields, want))
@@ -392,7 +392,7 @@ func TestAcknowledged(t *testing.T) {
 		must[exchange.Answer](t)(w.askWith("k1", question(id)))
 		must[exchange.Answer](t)(w.askWith("k2", question(id)))
 		b := w.sites[asker].broker
-		w.ok(b.cfg.Store.Put(store.KindAck, party.BodyKey(other, w.accesses(asker)[0].id), []byte(other)))
+		w.ok(w.sites[asker].store.Put(store.KindAck, party.BodyKey(other, w.accesses(asker)[0].id), []byte(other)))
 		w.setFate(func(exchange.Dept) fate { return refuse })
 		if err := b.acknowledge(t.Context()); !exchange.Is(err, exchange.Unavailable) {
 			t.Errorf("without a quorum: %v", err)

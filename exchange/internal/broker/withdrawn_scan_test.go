@@ -21,7 +21,7 @@ func (w *world) registerOn(who exchange.Subject, scans ...string) (exchange.Auth
 	f := w.form(5)
 	f.Subject = who
 	f.Evidence = scans
-	return w.sites[asker].broker.Register(w.t.Context(), "counter", rand.Text(), f)
+	return w.sites[asker].broker.consents.Register(w.t.Context(), "counter", rand.Text(), f)
 }
 
 func (w *world) consentOn(scans ...string) string {
@@ -128,7 +128,8 @@ func scanOfGuardian(t *testing.T, w *world) {
 		f.Subject = stranger()
 		f.Guardian = guardian
 		f.Evidence = []string{w.newScan()}
-		info := must[exchange.AuthorityInfo](t)(w.sites[asker].broker.Register(t.Context(), "counter", rand.Text(), f))
+		info := must[exchange.AuthorityInfo](t)(w.sites[asker].broker.consents.Register(t.Context(), "counter",
+			rand.Text(), f))
 		w.withdrawAt(asker, info.ID)
 	}
 }

@@ -22,7 +22,8 @@ func (w *world) wantField(dept exchange.Dept, who exchange.Subject, field exchan
 	b, form := w.sites[dept].broker, w.form(1)
 	form.Subject = who
 	form.Case = exchange.Case("C-" + rand.Text()[:8])
-	q := question(must[exchange.AuthorityInfo](w.t)(b.Register(w.t.Context(), "counter", rand.Text(), form)).ID)
+	q := question(must[exchange.AuthorityInfo](w.t)(b.consents.Register(w.t.Context(), "counter", rand.Text(),
+		form)).ID)
 	q.Subject, q.Case, q.Views = who, form.Case, []exchange.View{value(field)}
 	a, err := b.Ask(w.t.Context(), "counter", rand.Text(), q)
 	got := a.Outcome.String()

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"xinqiao/crypto/cert"
-	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
@@ -21,7 +20,6 @@ import (
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
 	"xinqiao/policy"
-	"xinqiao/policy/authority"
 	"xinqiao/policy/profile"
 )
 
@@ -155,6 +153,7 @@ const (
 
 // site is one node.
 type site struct {
+	config siteConfig
 	*member
 	w      *world
 	ledger *ledger.Ledger
@@ -206,7 +205,7 @@ func (c *cast) newWorld(t testing.TB) *world {
 		return w.sites[to].broker.Answer(ctx, from, msg)
 	}
 	w.tell = func(ctx context.Context, from, to exchange.Dept, word []byte) error {
-		return w.sites[to].broker.Hear(ctx, from, word)
+		return w.sites[to].broker.corrections.Receive(ctx, from, word)
 	}
 	for _, dept := range w.order {
 		s := &site{member: c.members[dept], w: w, store: newMemStore(), source: &memSource{}}
@@ -247,32 +246,6 @@ func (c *cast) newWorld(t testing.TB) *world {
 
 func (w *world) logger() *slog.Logger {
 	return slog.New(slog.NewJSONHandler(w.logs, &slog.HandlerOptions{Level: slog.LevelDebug}))
-}
-
-// restart puts a new Broker over the same ledger and store.
-func (s *site) restart() {
-	c := s.w.cast
-	s.broker = New(Config{ClockAgreed: func(context.Context) bool { return true },
-		KeepFiles: keepFiles, LogsKept: keepLogs, Self: s.dept, Population: exchange.Synthetic, Engine: c.engine, Ledger: s.ledger, Keys: s.keys,
-		Signers: s.signers, Openers: s.openers,
-		Authority:   envelope.Recipient{ID: c.engine.Sum(c.authority.enc), Key: c.authority.keys.EncPublic()},
-		SigningCert: c.identify(cert.Signing), SealingCert: c.identify(cert.Encryption), PersonRevoked: s.w.people.revoked, Source: s.source, Vault: s.source, Stage: s.source, Peer: carrier{s.w, s.dept},
-		MayAsk:  func(string) bool { return true },
-		CatchUp: func(context.Context) error { return nil }, // tests say what is delivered
-		Answers: s.answersAbout, Store: s.store, Roster: func() []authority.Ticket { return s.tickets }, Clock: s.w.now, Log: s.w.logger(), Observe: func(bool, time.Duration, time.Duration) {},
-		Crash: func(point string) {
-			if fn := s.crash.Load(); fn != nil {
-				(*fn)(point)
-			}
-		}})
-}
-
-// reconfigure restarts the node with a changed configuration and returns its new Broker.
-func (s *site) reconfigure(change func(*Config)) *Broker {
-	cfg := s.broker.cfg
-	change(&cfg)
-	s.broker = New(cfg)
-	return s.broker
 }
 
 // signers and openers have the keys of the first certificates and of the later.
@@ -542,7 +515,7 @@ func (w *world) consent(reads uint32) string {
 	w.t.Helper()
 	f := w.form(reads)
 	f.Evidence = []string{w.newScan()}
-	return must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.Register(w.t.Context(), "counter", rand.Text(), f)).ID
+	return must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.consents.Register(w.t.Context(), "counter", rand.Text(), f)).ID
 }
 
 func question(authorityID string) exchange.Question {

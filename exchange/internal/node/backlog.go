@@ -13,6 +13,8 @@ import (
 	"xinqiao/exchange/internal/node/editing/publish"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/node/metrics"
+	"xinqiao/exchange/internal/privacy/consent"
+	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/policy/authority"
 )
 
@@ -20,17 +22,18 @@ import (
 type backlog struct {
 	host      *host.Host
 	broker    *broker.Broker
+	services  broker.Services
 	publisher *publish.Publisher
 
 	shares, corrections, disposals, reviews lateSteps
 	licences                                lapses
 	emergencies                             openEmergencies
-	notices                                 atomic.Pointer[broker.NoticeStats]
+	notices                                 atomic.Pointer[noticeStats]
 }
 
-func newBacklog(h *host.Host, b *broker.Broker, p *publish.Publisher) *backlog {
-	counts := &backlog{host: h, broker: b, publisher: p}
-	counts.notices.Store(&broker.NoticeStats{})
+func newBacklog(h *host.Host, b *broker.Broker, s broker.Services, p *publish.Publisher) *backlog {
+	counts := &backlog{host: h, broker: b, services: s, publisher: p}
+	counts.notices.Store(&noticeStats{})
 	return counts
 }
 
@@ -85,7 +88,7 @@ type openEmergencies struct {
 }
 
 func (b *backlog) countEmergencies(ctx context.Context) error {
-	list, err := b.broker.Emergencies(ctx)
+	list, err := b.services.Consents.Emergencies(ctx)
 	if err != nil {
 		return err
 	}
@@ -135,9 +138,9 @@ type lapses struct{ soon, ended atomic.Int64 }
 func (b *backlog) countNotices(ctx context.Context) {
 	for ctx.Err() == nil {
 		begun := time.Now() // a duration is measured, not a time told
-		stats, err := b.broker.NoticeStats(ctx)
+		stats, err := b.noticeStats(ctx)
 		own, others, errOverdue := b.broker.OverdueStats()
-		soon, ended, errLapsing := b.broker.LapseStats()
+		soon, ended, errLapsing := b.services.Licences.ExpiryStats()
 		if err = errors.Join(err, errOverdue, errLapsing); err == nil {
 			b.licences.soon.Store(soon)
 			b.licences.ended.Store(ended)
@@ -200,4 +203,18 @@ func (b *backlog) sample(s metrics.Scrape) {
 	const lapsing = "Licences requested in the last seven days that have expired or expire within seven days."
 	s.Gauge("licences_lapsing", lapsing, float64(b.licences.soon.Load()), "state", "soon")
 	s.Gauge("licences_lapsing", lapsing, float64(b.licences.ended.Load()), "state", "ended")
+}
+
+// noticeStats counts the notices that are not delivered, and the consents that await their subject's confirmation.
+type noticeStats struct {
+	notice.Stats
+	Unheard consent.Unheard
+}
+
+func (b *backlog) noticeStats(ctx context.Context) (s noticeStats, err error) {
+	if s.Stats, err = b.services.Notices.Stats(); err != nil {
+		return s, err
+	}
+	s.Unheard, err = b.services.Consents.CountUnconfirmed(ctx)
+	return s, err
 }

@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/broker"
 	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/node/assemble"
 	"xinqiao/exchange/internal/node/editing/publish"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/node/metrics"
@@ -50,44 +51,41 @@ func (n *Node) openBroker(ctx context.Context) error {
 	if err != nil && (len(h.Config.PersonCRLFrom) == 0 || !errors.Is(err, os.ErrNotExist)) {
 		return fmt.Errorf("person_crl: %w", err)
 	}
-	told, err := host.ReadNotices(h.ID.Engine, h.Config.Notices)
+	notices, err := host.ReadNotices(h.ID.Engine, h.Config.Notices)
 	if err != nil {
 		return err
 	}
-	n.broker = broker.New(broker.Config{Self: h.Config.Department, Population: h.Config.Population,
-		Engine: h.ID.Engine, Ledger: h.Ledger, Keys: h.ID.Keys, Signers: h.ID.Own.Signer, Openers: h.ID.Own.Openers,
-		AuthorityKey: h.AuthorityKey, SigningCert: h.ID.SigningKey, SealingCert: h.ID.SealingKey,
-		PersonRevoked: n.restored.checkPerson, Source: n.sources, Vault: n.sources, Stage: stage, Peer: h.Peers,
-		Store: n.pair.records(), Contact: h.Config.Contact, Notices: told, CallBacks: host.CallBackPercent(h.Config),
-		Clock: h.Clock, Log: h.Log, Observe: n.metrics.ObserveExchange, Crash: h.Crash, Stopping: ctx.Done(),
-		ObserveAsk: peers.Asked, ObserveAnswer: peers.Answered, Limits: &h.Limits,
-		// The publisher and the query need the broker, so these look them up when called.
-		BodyOpened: func(author exchange.Dept, entry ledger.ID, d broker.Detail) {
-			noCase := author != h.Config.Department && n.domains.casework.Cases.Unknown(d.Case) &&
-				!ownrequest.Is(d.Case, d.Request)
-			n.query.DetailOpened(author, entry, d, noCase, func() {
-				n.domains.oversight.Flags.Opened(author, entry, ledger.Body{Item: d.Item, Subject: d.Subject,
-					Case: d.Case, Operator: d.Operator, Unit: d.Unit, Supervisor: d.Supervisor, Authority: d.Authority,
-					Signed: d.Signed, Reasons: d.Reasons, Request: d.Request}, d.System)
-			})
-		},
-		BodyErased: func(author exchange.Dept, entry ledger.ID) { n.query.DetailDeleted(author, entry) },
-		Roster:     func() []authority.Ticket { return n.publisher.Tickets() },
+	// The publisher and the query need the broker, so the closures look them up when they are called.
+	p := assemble.NewParty(h, n.cluster, n.pair.records(), func() []authority.Ticket { return n.publisher.Tickets() })
+	n.broker, n.services = assemble.NewBroker(h, assemble.BrokerConfig{
+		Config: broker.Config{Party: p, Source: n.sources, Vault: n.sources, Peer: h.Peers, Stopping: ctx.Done(),
+			Observe: n.metrics.ObserveExchange, ObserveAsk: peers.Asked, ObserveAnswer: peers.Answered,
+			Limits: &h.Limits, MayAsk: n.mayAsk, BodyOpened: n.detailOpened,
+			BodyErased: func(author exchange.Dept, entry ledger.ID) { n.query.DetailDeleted(author, entry) }},
+		Stage: stage, Notices: notices, PersonRevoked: n.restored.checkPerson,
 		Answers: func(s exchange.Subject, item exchange.Item, upTo ledger.ID) ([]ledger.ID, error) {
 			return n.query.AnswersAbout(s, item, upTo)
-		},
-		ClockAgreed: n.cluster.Clock.Agreed,
-		MayAsk:      n.mayAsk, CatchUp: n.cluster.SyncWithLeader, KeepFiles: h.Config.Retention.FilesKept(),
-		LogsKept: h.Config.Retention.LogsUntil, Yield: h.Priority.Yield, SendDisposals: h.Peers.Disposals})
-	n.sources.RecordAs(n.broker.Party(), n.newDB(), n.broker.Recovery())
+		}})
+	n.sources.RecordAs(p, n.newDB(), n.services.Recovery)
 	n.pair.active.InDoubt = n.sources.InDoubt
-	if n.query, err = query.Open(h, n.cluster, n.broker); err != nil {
+	if n.query, err = query.Open(h, n.cluster, n.broker, n.services); err != nil {
 		return err
 	}
-	n.publisher = publish.New(h, n.cluster, n.broker, n.sources, n.newDB(), items)
+	n.publisher = publish.New(h, n.cluster, n.services, n.sources, n.newDB(), items)
 	n.publisher.SystemsDraft = signedSystems{n}.draft
 	n.publisher.Matters().Endpoints = systemEndpoints{n}.uses
-	n.service = service.New(h, n.cluster, n.broker, n.query, n.publisher)
-	n.backlog = newBacklog(h, n.broker, n.publisher)
+	n.service = service.New(h, n.cluster, n.broker, n.services, n.query, n.publisher)
+	n.backlog = newBacklog(h, n.broker, n.services, n.publisher)
 	return nil
+}
+
+// detailOpened indexes the detail of an access, and screens it for misuse.
+func (n *Node) detailOpened(author exchange.Dept, entry ledger.ID, d broker.Detail) {
+	noCase := author != n.host.Config.Department && n.domains.casework.Cases.Unknown(d.Case) &&
+		!ownrequest.Is(d.Case, d.Request)
+	n.query.DetailOpened(author, entry, d, noCase, func() {
+		n.domains.oversight.Flags.Opened(author, entry, ledger.Body{Item: d.Item, Subject: d.Subject, Case: d.Case,
+			Operator: d.Operator, Unit: d.Unit, Supervisor: d.Supervisor, Authority: d.Authority, Signed: d.Signed,
+			Reasons: d.Reasons, Request: d.Request}, d.System)
+	})
 }

@@ -21,26 +21,26 @@ func CitizenServices(n *Node) (citizen.Logins, citizen.Network, citizen.Accesses
 }
 
 // Deliveries returns a node's records of delivered tables.
-func Deliveries(n *Node) *delivery.Log { return n.broker.Deliveries() }
+func Deliveries(n *Node) *delivery.Log { return n.services.Deliveries }
 
 // AlterStatements makes a node dishonest: it changes each of its list statements before it signs it.
 func AlterStatements(n *Node, alter func(*verify.ListStatement)) {
-	accesslist.New(accesslist.Config{Party: n.broker.Party(), Index: n.query.Subjects(), Sync: n.cluster.SyncWithLeader,
-		Deliveries: n.broker.Deliveries().About, Network: alteringNetwork{n.domains.citizen.Network, n.broker.Party(),
+	accesslist.New(accesslist.Config{Party: n.services.Party, Index: n.query.Subjects(), Sync: n.cluster.SyncWithLeader,
+		Deliveries: n.services.Deliveries.About, Network: alteringNetwork{n.domains.citizen.Network, n.services.Party,
 			alter}, Misused: n.domains.oversight.Misused, Predecessor: host.NewPredecessors(n.host).Keys})
 }
 
 // AlteredDownloads returns the lists of a dishonest service centre, which changes each one before it signs the file.
 func AlteredDownloads(n *Node, alter func(*verify.ListSelection)) citizen.Accesses {
-	return accesslist.New(accesslist.Config{Party: n.broker.Party(), Network: n.domains.citizen.Network,
+	return accesslist.New(accesslist.Config{Party: n.services.Party, Network: n.domains.citizen.Network,
 		Index: alteringIndex{n.query.Subjects(), alter}, Sync: n.cluster.SyncWithLeader,
-		Deliveries: n.broker.Deliveries().About, Misused: n.domains.oversight.Misused,
+		Deliveries: n.services.Deliveries.About, Misused: n.domains.oversight.Misused,
 		Predecessor: host.NewPredecessors(n.host).Keys})
 }
 
 // InterruptedAccesses returns the lists of a service centre that loses a member after it has got its statement.
 func InterruptedAccesses(n *Node, lost exchange.Dept) citizen.Accesses {
-	return accesslist.New(accesslist.Config{Party: n.broker.Party(), Index: n.query.Subjects(),
+	return accesslist.New(accesslist.Config{Party: n.services.Party, Index: n.query.Subjects(),
 		Network: interruptedNetwork{n.domains.citizen.Network, lost}, Sync: n.cluster.SyncWithLeader})
 }
 
@@ -102,4 +102,4 @@ func Matters(n *Node) *definition.Registry { return n.publisher.Matters() }
 func Blocks(n *Node) *block.Service { return n.front.API.Blocks.(*block.Service) }
 
 // Party returns what writes to the ledger for a node.
-func Party(n *Node) *party.Party { return n.broker.Party() }
+func Party(n *Node) *party.Party { return n.services.Party }

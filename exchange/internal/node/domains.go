@@ -46,7 +46,7 @@ func (n *Node) openDomains() (err error) {
 	d.parts = []assemble.Part{assemble.NewLedger(base), assemble.NewExchange(base), d.oversight.Part, d.core.Part,
 		d.supply.Part, privacy.Part, items, d.casework.Part, d.citizen.Part, assemble.NewReadable(base),
 		d.stamps.Part}
-	owners := &n.broker.Party().Lifecycle
+	owners := &n.services.Party.Lifecycle
 	for _, part := range d.parts {
 		owners.Add(part.Owners...)
 	}
@@ -56,8 +56,8 @@ func (n *Node) openDomains() (err error) {
 }
 
 func (n *Node) base() assemble.Base {
-	return assemble.Base{Host: n.host, Cluster: n.cluster, Broker: n.broker, Query: n.query, Publisher: n.publisher,
-		Service: n.service}
+	return assemble.Base{Host: n.host, Cluster: n.cluster, Broker: n.broker, Services: n.services, Query: n.query,
+		Publisher: n.publisher, Service: n.service}
 }
 
 // newDB returns a DB on the department's records, with locks of its own. The test of the owners sees its tables.

@@ -12,9 +12,9 @@ import (
 func AppendFacts(ctx context.Context, n *Node, changes []ledger.FactChange) error {
 	var entries []ledger.Entry
 	for _, c := range changes {
-		entries = append(entries, n.broker.Party().FactEntry(c))
+		entries = append(entries, n.services.Party.FactEntry(c))
 	}
-	return n.broker.Party().Append(ctx, "test", entries...)
+	return n.services.Party.Append(ctx, "test", entries...)
 }
 
 // MarkRemovedSettings does at once what a node does every second.

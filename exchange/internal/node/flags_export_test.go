@@ -46,7 +46,7 @@ func RepeatDetection(t testing.TB, n *Node, first uint64) func() *detect.Detecto
 		leaf, entry, err := ledger.DecodeLeaf(raw)
 		check(err)
 		entries = append(entries, ledger.Told{Index: index, Leaf: leaf, Entry: entry})
-		raw, held, err := n.broker.Body(entry.Author, entry.ID)
+		raw, held, err := n.services.Party.Body(entry.Author, entry.ID)
 		if check(err); held {
 			bodies[index], err = ledger.ReadBody(raw)
 			check(err)

@@ -42,7 +42,7 @@ func sampleState(n *Node, s metrics.Scrape) {
 		lag, _ = n.query.IndexLag()
 		n.backlog.sample(s)
 		n.metrics.Peers.NameMembers()
-		sampleQuotas(s, n.broker)
+		sampleQuotas(s, n.services.Consents)
 		sampleLimits(s, h)
 		s.Gauge("systems_not_after_timestamp_seconds",
 			"Earliest expiry of a calling system's access, Unix time; 0 without systems.",

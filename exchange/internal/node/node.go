@@ -37,6 +37,7 @@ type Node struct {
 	host      *host.Host
 	cluster   *cluster.Cluster
 	broker    *broker.Broker
+	services  broker.Services
 	sources   *sources.Set
 	query     *query.Ledger
 	publisher *publish.Publisher
@@ -97,7 +98,7 @@ func start(ctx context.Context, cfg host.Config, o host.Options, role standby.Ro
 	n.host.DiskChecked = role.DiskChecked
 	n.codes = console.NewCodes(n.host.Clock)
 	n.systemLog = systemlog.New(n.host)
-	n.admins = adminauth.New(n.host, n.blocked, func() *party.Party { return n.broker.Party() })
+	n.admins = adminauth.New(n.host, n.blocked, func() *party.Party { return n.services.Party })
 	unlock := func() {}
 	defer func() { unlock() }()
 	err := runSteps([]step{
@@ -123,7 +124,7 @@ func start(ctx context.Context, cfg host.Config, o host.Options, role standby.Ro
 			{"exchange", func() error { return n.openBroker(run) }},
 			{"restore", func() error { return n.restored.open(n) }},
 			{"services", n.openDomains},
-			{"records", func() error { return n.broker.Party().DB.Migrate(ctx, n.host.Log) }},
+			{"records", func() error { return n.services.Party.DB.Migrate(ctx, n.host.Log) }},
 			{"web", func() error { return n.openWeb(run) }},
 			{"portal", n.openPortal},
 			{"run", func() error { return n.run(run) }},

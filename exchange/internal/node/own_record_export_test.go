@@ -17,9 +17,9 @@ func OwnCorrections(n *Node) citizen.Corrections { return n.front.Portal.Correct
 
 // UncheckedRequests lets a dishonest node send any request in a person's name.
 func UncheckedRequests(n *Node) *ownrequest.Service {
-	return ownrequest.New(ownrequest.Config{Party: n.broker.Party(), Consents: n.broker.Consents(),
+	return ownrequest.New(ownrequest.Config{Party: n.services.Party, Consents: n.services.Consents,
 		Ask: broker.OwnRequestsOf(n.broker).Ask, Send: n.domains.citizen.Network.Send})
 }
 
 // Registers returns what a node asks about representatives.
-func Registers(n *Node) consent.Registers { return n.broker.Consents().Registers }
+func Registers(n *Node) consent.Registers { return n.services.Consents.Registers }

@@ -115,7 +115,7 @@ func (p *pair) clusterStatus(ctx context.Context) (admin.ClusterStatus, error) {
 		s.Limits = limitsReached(n.host)
 	}
 	if p.passive == nil && s.Fault == "" { // a host with a fault may be unable to read its ledger
-		s.Quotas = readQuotas(ctx, n.broker)
+		s.Quotas = readQuotas(ctx, n.services.Consents)
 	}
 	return s, err
 }

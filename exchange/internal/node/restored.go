@@ -57,7 +57,7 @@ type restored struct {
 func (r *restored) open(n *Node) (err error) {
 	r.node, r.config, r.done = n, n.host.Config, make(chan struct{})
 	r.checked = make(chan struct{})
-	r.guard = systemlog.NewGuard(n.host, n.broker.Party().DB)
+	r.guard = systemlog.NewGuard(n.host, n.services.Party.DB)
 	r.systems.Store(&systemlog.Filtered{})
 	db := n.newDB()
 	if r.detector, err = rollback.Open(n.host, db); err != nil {
@@ -72,9 +72,9 @@ func (r *restored) open(n *Node) (err error) {
 	n.sources.Servers.History = r.history
 	n.sources.Servers.AwaitCurrent = r.awaitReconciled
 	n.host.BeforeAppend = r.detector.BeforeAppend
-	n.broker.Party().Trace = r.tracer.Trace
-	n.broker.Party().Mark = r.tracer.Mark
-	n.broker.Recovery().AwaitCheck = r.awaitCheck
+	n.services.Party.Trace = r.tracer.Trace
+	n.services.Party.Mark = r.tracer.Mark
+	n.services.Recovery.AwaitCheck = r.awaitCheck
 	if host.RecordsLost(r.config) || n.cluster.Replica.Rejoins() {
 		r.block(notCaughtUp)
 	}
@@ -83,7 +83,7 @@ func (r *restored) open(n *Node) (err error) {
 
 // readState blocks a node that is known to have lost records.
 func (r *restored) readState() error {
-	state, err := r.node.broker.Recovery().State()
+	state, err := r.node.services.Recovery.State()
 	if err != nil {
 		return err
 	}
@@ -137,7 +137,7 @@ func (r *restored) check(ctx context.Context) error {
 	if err := r.node.cluster.SyncWithLeader(ctx); err != nil || r.isChecked() {
 		return err
 	}
-	if err := errors.Join(r.detector.Check(ctx, r.node.broker.Party()), r.readState()); err != nil {
+	if err := errors.Join(r.detector.Check(ctx, r.node.services.Party), r.readState()); err != nil {
 		return err
 	}
 	if err := (signedSystems{r.node}).apply(); err != nil { // the ledger may have been behind at the start
@@ -156,7 +156,7 @@ func (r *restored) advance(ctx context.Context) {
 func (r *restored) expire(ctx context.Context) {
 	h := r.node.host
 	ctx = agreed.With(ctx, r.node.cluster.Clock.Agreed)
-	r.node.broker.Party().Lifecycle.ExpireLoop(ctx, h.Log, h.Clock, r.await)
+	r.node.services.Party.Lifecycle.ExpireLoop(ctx, h.Log, h.Clock, r.await)
 }
 
 func (r *restored) block(cause string) {
@@ -221,14 +221,14 @@ func (r *restored) reconcile(ctx context.Context) error {
 		}
 	}
 	restore := lifecycle.Restore{Entries: state.Entries, VaultLost: state.VaultLost}
-	if err := r.tracer.ReadMarks(ctx, n.broker.Party(), &restore); err != nil {
+	if err := r.tracer.ReadMarks(ctx, n.services.Party, &restore); err != nil {
 		return err
 	}
-	holds, err := n.broker.Party().Lifecycle.Reconcile(ctx, restore)
+	holds, err := n.services.Party.Lifecycle.Reconcile(ctx, restore)
 	if err != nil {
 		return err
 	}
-	err = n.broker.Recovery().Update(func(s *recovery.State) {
+	err = n.services.Recovery.Update(func(s *recovery.State) {
 		s.Holds = append(s.Holds, holds...)
 		s.Pending = false
 	})
@@ -236,7 +236,7 @@ func (r *restored) reconcile(ctx context.Context) error {
 		return err
 	}
 	// The lost records may have begun a later epoch, whose backup must also notice the licences from now on.
-	return licence.BeginBackup(n.broker.Party().DB, h.Clock())
+	return licence.BeginBackup(n.services.Party.DB, h.Clock())
 }
 
 func (r *restored) reconcileSystems(ctx context.Context, restore lifecycle.Restore) error {
@@ -286,7 +286,7 @@ func (r *restored) holds(ctx context.Context) ([]admin.RestoreHold, error) {
 	if err := r.refusal(); err != nil {
 		return nil, err
 	}
-	state, err := r.node.broker.Recovery().State()
+	state, err := r.node.services.Recovery.State()
 	list := append([]admin.RestoreHold{}, r.systems.Load().Holds...)
 	list = append(list, r.settings.Load().holds...)
 	if r.holdsAuthority(false) {
@@ -338,7 +338,7 @@ func (r *restored) confirm(ctx context.Context, by admin.Principal, name string)
 	case strings.HasPrefix(name, systemlog.HoldPrefix) || list[i].Reason == admin.HoldSetting:
 		_, err = r.node.applySystems(r.config, name)
 	default:
-		err = r.node.broker.Recovery().Update(func(s *recovery.State) {
+		err = r.node.services.Recovery.Update(func(s *recovery.State) {
 			s.Holds = slices.DeleteFunc(s.Holds, func(held string) bool { return held == name })
 		})
 	}
@@ -351,7 +351,7 @@ func (r *restored) confirm(ctx context.Context, by admin.Principal, name string)
 
 // checkPerson is broker.Config.PersonRevoked.
 func (r *restored) checkPerson(chain []byte, relied time.Time) error {
-	if err := r.node.broker.Recovery().CheckHold(recovery.HoldPersonCRL); err != nil {
+	if err := r.node.services.Recovery.CheckHold(recovery.HoldPersonCRL); err != nil {
 		return err
 	}
 	return r.node.people.Check(chain, relied)

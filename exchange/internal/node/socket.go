@@ -110,7 +110,7 @@ func (n *Node) adminServer() *admin.Server {
 	admin.PublishSystems().Handle(s, assemble.NoInput(signedSystems{n}.publish))
 	admin.SignedSystems().Handle(s, assemble.NoInput(signedSystems{n}.status))
 	admin.ListRestoreHolds().Handle(s, assemble.NoInput(n.restored.holds))
-	admin.MissingAfterRestore().Handle(s, assemble.NoInput(n.broker.Recovery().Missing))
+	admin.MissingAfterRestore().Handle(s, assemble.NoInput(n.services.Recovery.Missing))
 	admin.ConfirmRestoreHold().Handle(s, n.restored.confirm)
 	return s
 }

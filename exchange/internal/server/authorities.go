@@ -31,7 +31,7 @@ func (s *server) declare(r call, key string, in api.Emergency) (any, error) {
 	if err := checkEmergency(&in, s.cfg.PopulationOf); err != nil {
 		return nil, err
 	}
-	return newAuthority(s.cfg.Authorities.Declare(r.Context(), r.sys.Name, key, in.Domain()))
+	return newAuthority(s.cfg.Authorities.DeclareEmergency(r.Context(), r.sys.Name, key, in.Domain()))
 }
 
 func (s *server) duty(r call, key string, in api.Duty) (any, error) {
@@ -46,7 +46,7 @@ func newAuthority(a exchange.AuthorityInfo, err error) (any, error) {
 }
 
 func (s *server) authority(r call) (any, error) {
-	a, err := s.cfg.Authorities.Authority(r.Context(), r.id)
+	a, err := s.cfg.Authorities.Status(r.Context(), r.id)
 	return toAuthority(a), err
 }
 
@@ -67,7 +67,7 @@ func (s *server) withdraw(r call, in api.Withdrawal) (any, error) {
 		if err := checkOwnSignature(in.Signature); err != nil {
 			return nil, err
 		}
-		a, err := s.cfg.Authorities.TakeBack(r.Context(), r.sys.Name, r.id, *in.Signature.Domain())
+		a, err := s.cfg.Authorities.WithdrawSigned(r.Context(), r.sys.Name, r.id, *in.Signature.Domain())
 		return toAuthority(a), err
 	}
 	if !exchange.Purpose(in.Reason).Valid() {

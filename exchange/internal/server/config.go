@@ -40,9 +40,9 @@ type Authorities interface {
 	ToSign(ctx context.Context, system string, f exchange.ConsentForm) (exchange.ToSign, error)
 	// RegisterDuty puts a statutory duty on the ledger and returns once it is committed.
 	RegisterDuty(ctx context.Context, system, key string, f exchange.DutyForm) (exchange.AuthorityInfo, error)
-	// Declare puts an emergency on the ledger, for everybody to see, and returns once it
+	// DeclareEmergency puts an emergency on the ledger, for everybody to see, and returns once it
 	// is committed.
-	Declare(ctx context.Context, system, key string, f exchange.EmergencyForm) (exchange.AuthorityInfo, error)
+	DeclareEmergency(ctx context.Context, system, key string, f exchange.EmergencyForm) (exchange.AuthorityInfo, error)
 	// RegisterDeceased records that a near relative asks about somebody who has died.
 	RegisterDeceased(ctx context.Context, system, key string, f exchange.DeceasedForm) (exchange.AuthorityInfo, error)
 	// Refuse records that a person has said no, and returns until when they may not be asked
@@ -55,19 +55,19 @@ type Authorities interface {
 	Reconsider(ctx context.Context, system string, officer exchange.Operator, f exchange.Refusal) error
 	// PrintedReceipt returns what a person takes home who has given or withdrawn a consent.
 	PrintedReceipt(ctx context.Context, id string) (string, error)
-	// Authority returns the state of one record, or NotFound.
-	Authority(ctx context.Context, id string) (exchange.AuthorityInfo, error)
-	// Given lists the consents of a person that can still be withdrawn, the newest first. That
+	// Status returns the state of one record, or NotFound.
+	Status(ctx context.Context, id string) (exchange.AuthorityInfo, error)
+	// SearchConsents lists the consents of a person that can still be withdrawn, the newest first. That
 	// somebody has looked for them is recorded.
-	Given(ctx context.Context, system string, q exchange.GivenSearch) ([]exchange.Given, error)
+	SearchConsents(ctx context.Context, system string, q exchange.GivenSearch) ([]exchange.Given, error)
 	// Narrow has a consent cover less, and returns once no access can be committed on what
 	// it covered before. What would widen it is Invalid.
 	Narrow(ctx context.Context, system, id string, from exchange.Heard, to exchange.Narrowing) (exchange.AuthorityInfo, error)
 	// Withdraw returns once no access can be committed on the record any more.
 	// Withdrawing what is withdrawn is not an error.
 	Withdraw(ctx context.Context, system, id string, from exchange.Heard, reason string) (exchange.AuthorityInfo, error)
-	// TakeBack is Withdraw, signed with the key with which the subject has given the consent.
-	TakeBack(ctx context.Context, system, id string, s exchange.OwnSignature) (exchange.AuthorityInfo, error)
+	// WithdrawSigned is Withdraw, signed with the key with which the subject has given the consent.
+	WithdrawSigned(ctx context.Context, system, id string, s exchange.OwnSignature) (exchange.AuthorityInfo, error)
 }
 
 // Catalogue lists what departments hold, in order of holder and item. The api does not

@@ -182,7 +182,7 @@ func (s *server) readCallBody(w http.ResponseWriter, r *http.Request, v *visit) 
 // checkConsent refuses a legal basis of another kind. One that this node does not hold goes to the holder as it would
 // through the API, so that the denial is recorded.
 func (s *server) checkConsent(ctx context.Context, call *endpoint.Call, id string) error {
-	named, err := s.cfg.Authorities.Authority(ctx, id)
+	named, err := s.cfg.Authorities.Status(ctx, id)
 	switch {
 	case exchange.Is(err, exchange.NotFound):
 		return nil

@@ -128,12 +128,12 @@ func (f *fake) RegisterDeceased(_ context.Context, system, key string, d exchang
 	return f.authority, f.err
 }
 
-func (f *fake) Declare(_ context.Context, system, key string, e exchange.EmergencyForm) (exchange.AuthorityInfo, error) {
+func (f *fake) DeclareEmergency(_ context.Context, system, key string, e exchange.EmergencyForm) (exchange.AuthorityInfo, error) {
 	f.system, f.key, f.emergency = system, key, e
 	return f.authority, f.err
 }
 
-func (f *fake) Authority(context.Context, string) (exchange.AuthorityInfo, error) {
+func (f *fake) Status(context.Context, string) (exchange.AuthorityInfo, error) {
 	return f.authority, f.err
 }
 
@@ -147,7 +147,7 @@ func (f *fake) ToSign(_ context.Context, _ string, c exchange.ConsentForm) (exch
 	return f.toSign, f.err
 }
 
-func (f *fake) TakeBack(_ context.Context, _, _ string, s exchange.OwnSignature) (exchange.AuthorityInfo, error) {
+func (f *fake) WithdrawSigned(_ context.Context, _, _ string, s exchange.OwnSignature) (exchange.AuthorityInfo, error) {
 	f.own = s
 	return f.authority, f.err
 }
@@ -202,7 +202,7 @@ func (f *fake) Notice(_ context.Context, _ string, c exchange.Covered, template,
 	return exchange.Notice{Template: template, Version: 1, Hash: leaf, Lang: lang}, "告知书", f.err
 }
 
-func (f *fake) Given(_ context.Context, system string, q exchange.GivenSearch) ([]exchange.Given, error) {
+func (f *fake) SearchConsents(_ context.Context, system string, q exchange.GivenSearch) ([]exchange.Given, error) {
 	f.system, f.looked = system, q
 	return []exchange.Given{{AuthorityInfo: f.authority, Matter: "000725001000", Case: "ZJ-1", Purposes: f.inquiry.Purposes, Views: f.inquiry.Views}}, f.err
 }

@@ -39,7 +39,7 @@ func (s *server) given(r call, in api.GivenSearch) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	found, err := s.cfg.Authorities.Given(r.Context(), r.sys.Name, q)
+	found, err := s.cfg.Authorities.SearchConsents(r.Context(), r.sys.Name, q)
 	if err != nil {
 		return nil, err
 	}

@@ -29,9 +29,9 @@ const (
 
 // A Register keeps a department's corrections, as broker.OwnRequests does.
 type Register interface {
-	FileCorrection(ctx context.Context, access uint64, f exchange.CorrectionForm) (exchange.Correction, error)
-	Corrections(ctx context.Context, subject exchange.Subject) ([]exchange.Correction, error)
-	DeliveredCorrections(ctx context.Context, access uint64) ([]exchange.Correction, error)
+	FileOwn(ctx context.Context, access uint64, f exchange.CorrectionForm) (exchange.Correction, error)
+	OfSubject(ctx context.Context, subject exchange.Subject) ([]exchange.Correction, error)
+	Delivered(ctx context.Context, access uint64) ([]exchange.Correction, error)
 }
 
 // A Search returns up to limit rows about a subject, newest first, once size entries are indexed.

@@ -104,7 +104,7 @@ func (s *Service) check(ctx context.Context, who citizen.Login, r request) (none
 			return none, errNoRow()
 		}
 	}
-	earlier, err := s.register.Corrections(ctx, who.Subject)
+	earlier, err := s.register.OfSubject(ctx, who.Subject)
 	if err != nil {
 		return none, err
 	}
@@ -151,7 +151,7 @@ func (s *Service) file(ctx context.Context, who citizen.Login, r request) (citiz
 	if err != nil {
 		return citizen.Correction{}, err
 	}
-	c, err := s.register.FileCorrection(ctx, r.Access,
+	c, err := s.register.FileOwn(ctx, r.Access,
 		exchange.CorrectionForm{Field: r.Field, Value: r.Value, Wish: r.Text})
 	c.Item = body.Item
 	c.Field = r.Field
@@ -206,7 +206,7 @@ func (s *Service) rowOf(ctx context.Context, who citizen.Login, c exchange.Corre
 
 // known returns a person's requests that this member has received, and those that it has delivered lately.
 func (s *Service) known(ctx context.Context, subject exchange.Subject) ([]exchange.Correction, error) {
-	all, err := s.register.Corrections(ctx, subject)
+	all, err := s.register.OfSubject(ctx, subject)
 	if err != nil {
 		return nil, err
 	}
@@ -215,7 +215,7 @@ func (s *Service) known(ctx context.Context, subject exchange.Subject) ([]exchan
 		if row.Requester != s.party.Self || row.Operator != exchange.PortalOperator {
 			continue
 		}
-		delivered, err := s.register.DeliveredCorrections(ctx, row.Index)
+		delivered, err := s.register.Delivered(ctx, row.Index)
 		if err != nil {
 			return nil, err
 		}

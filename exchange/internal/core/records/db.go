@@ -158,3 +158,6 @@ func (db *DB) Lock(name string) (unlock func()) {
 		db.mu.Unlock()
 	}
 }
+
+// Reopen returns another DB on the same store, which has no tables yet and locks of its own.
+func (db *DB) Reopen() *DB { return NewDB(db.store, db.cipher) }

@@ -28,6 +28,7 @@ import (
 
 // Base is the running node that every domain builds on.
 type Base struct {
+	broker.Services
 	Host      *host.Host
 	Cluster   *cluster.Cluster
 	Broker    *broker.Broker

@@ -29,21 +29,21 @@ type Casework struct {
 // NewCasework wires the casework domain.
 func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(system string) bool,
 	counterDuties func() bool) Casework {
-	p, matters := b.Broker.Party(), b.Publisher.Matters()
+	p, matters := b.Party, b.Publisher.Matters()
 	relied := func(ctx context.Context, id string) (exchange.Answer, error) { return broker.Relied(ctx, b.Broker, id) }
 	requestOf := func(ctx context.Context, id string) (grounds.Request, error) {
 		return broker.RequestOf(ctx, b.Broker, id)
 	}
-	service := casework.New(casework.Config{Party: p, DB: p.DB, Consents: b.Broker.Consents(), Matters: matters,
-		Exchanges: b.Service.WithBackends(server.Config{}).Exchanges, Journal: core.Events.Journal, Audit: b.Broker.View,
+	service := casework.New(casework.Config{Party: p, DB: p.DB, Consents: b.Consents, Matters: matters,
+		Exchanges: b.Service.WithBackends(server.Config{}).Exchanges, Journal: core.Events.Journal, Audit: b.Views.Record,
 		Send: b.Host.Peers.Joint, KeptUntil: b.Host.Config.Retention.RecordsUntil, Recalled: privacy.Recalls.Recalled,
 		Call: b.Host.Peers.JointCall, Relied: relied, MayAsk: mayAsk, CounterDuties: counterDuties,
 		RequestOf: requestOf, CancelWatches: supply.Watches.CancelAbout})
 	b.Service.OnCorrection(service.CheckResponse)
-	b.Broker.Consents().Admit = service.Admit
-	b.Broker.Consents().CheckInCase = service.CheckInCase
-	b.Broker.Consents().Custody = service
-	b.Broker.Consents().HasStep = matters.HasStep
+	b.Consents.Admit = service.Admit
+	b.Consents.CheckInCase = service.CheckInCase
+	b.Consents.Custody = service
+	b.Consents.HasStep = matters.HasStep
 	certificates := newCertificates(b, privacy, service)
 	return Casework{Cases: service, Part: Part{
 		Owners:  []lifecycle.Owner{service.Owner()},

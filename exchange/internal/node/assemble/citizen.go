@@ -7,7 +7,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/broker"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/citizen/accesslist"
 	"xinqiao/exchange/internal/citizen/complaint"
@@ -36,28 +35,28 @@ type Citizen struct {
 
 // NewCitizen wires the citizen domain. people has the revocation lists of personal certificates.
 func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, people *host.PersonLists) Citizen {
-	h, p := b.Host, b.Broker.Party()
+	h, p := b.Host, b.Party
 	members := func() []exchange.Dept { return slices.Collect(maps.Keys(h.Members())) }
 	ready := func() error { return b.Service.Ready("node.Public") }
 
 	network := inquiry.New(inquiry.Config{Party: p, Post: h.Peers.Citizen, Members: members, Revoked: people.Check,
-		Record: b.Broker.View, Sync: b.Cluster.SyncWithLeader, Queue: h.Priority.NewQueue(inquiry.Pace),
-		MayAct: b.Broker.Consents().MayAct, Shared: b.Query.SharedRecorder, Transport: h.OIDC()})
+		Record: b.Views.Record, Sync: b.Cluster.SyncWithLeader, Queue: h.Priority.NewQueue(inquiry.Pace),
+		MayAct: b.Consents.MayAct, Shared: b.Query.SharedRecorder, Transport: h.OIDC()})
 	predecessors := host.NewPredecessors(h)
-	blocks := block.New(p, block.Config{Send: network.Send, Audit: b.Broker.View, Predecessor: predecessors.Keys})
+	blocks := block.New(p, block.Config{Send: network.Send, Audit: b.Views.Record, Predecessor: predecessors.Keys})
 	network.HandleMember(block.OpCheck, blocks.Answer)
 	records, representation := newOwnRequests(b, network, members, blocks.Blocked)
-	corrections := owncorrection.New(p, network, broker.OwnRequestsOf(b.Broker), b.Query.Subjects().About,
-		b.Broker.Recovery())
+	corrections := owncorrection.New(p, network, b.Corrections, b.Query.Subjects().About, b.Recovery)
 	accesses := accesslist.New(accesslist.Config{Party: p, Network: network, Index: b.Query.Subjects(),
-		Deliveries: b.Broker.Deliveries().About, Unsent: b.Broker.Deliveries().Unsent,
+		Deliveries: b.Deliveries.About, Unsent: b.Deliveries.Unsent,
 		Misused: o.Misused, Sync: b.Cluster.SyncWithLeader,
 		Predecessor: predecessors.Keys})
-	held := holdings.New(holdings.Config{Party: p, Network: network, Consents: b.Broker.Consents(), Cases: work.Cases,
+	held := holdings.New(holdings.Config{Party: p, Network: network, Consents: b.Consents, Cases: work.Cases,
 		Deposits: supply.Deposits, About: b.Query.Subjects().About})
 	complaints := complaint.New(complaint.Config{Party: p, Journal: core.Events.Journal, Access: accesses.Find,
-		Case: held.Case, Audit: b.Broker.View, AuditList: b.Broker.Lists, KeptUntil: h.Config.Retention.RecordsUntil,
-		Row: b.Query.Reader(exchange.ByOfficer).Peek, Send: network.Send})
+		Case: held.Case, Audit: b.Views.Record, AuditList: b.Views.RecordList,
+		KeptUntil: h.Config.Retention.RecordsUntil,
+		Row:       b.Query.Reader(exchange.ByOfficer).Peek, Send: network.Send})
 	network.HandleMember(complaint.OpQuestion, complaints.Receive)
 	if h.Config.Listen.Portal != "" {
 		network.HandleMember(public.OpPortal, func(context.Context, exchange.Dept, []byte) ([]byte, error) {

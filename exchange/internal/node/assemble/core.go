@@ -2,6 +2,7 @@ package assemble
 
 import (
 	"context"
+	"slices"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
@@ -22,7 +23,7 @@ type Core struct {
 
 // NewCore wires the core domain. The journal shares the broker's records, because it commits their changes.
 func NewCore(b Base) (Core, error) {
-	h, db := b.Host, b.Broker.Party().DB
+	h, db := b.Host, b.Party.DB
 	journal, err := event.Open(event.Config{DB: db, Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log, Idle: h.Idle})
 	if err != nil {
 		return Core{}, err
@@ -32,10 +33,12 @@ func NewCore(b Base) (Core, error) {
 		return Core{}, err
 	}
 	events := &service.Events{Dispatcher: webhooks, Journal: journal}
-	bases := event.NewAuthorities(journal, h.Config.Department, b.Broker.Consents().Owner)
+	bases := event.NewAuthorities(journal, h.Config.Department, b.Consents.Owner)
 	consumers := func() []string { return append(webhooks.Consumers(), casework.Consumer) }
 	work := []Job{bases.Run, webhooks.Run}
-	for _, scanner := range b.Broker.JournalTo(journal) {
+	scanners := slices.Concat(b.Broker.JournalTo(journal), b.Consents.DueEvents(),
+		[]event.Scanner{b.Notices.DueEvents(), b.Corrections.OverdueEvents()})
+	for _, scanner := range scanners {
 		work = append(work, func(ctx context.Context) { journal.Scan(ctx, scanner) })
 	}
 	return Core{Events: events, Part: Part{

@@ -26,7 +26,7 @@ func NewExchange(b Base) Part {
 			admin.Replay().Handle(f.Admin, caughtUp(b, anyCaller(b.Query.Replay)))
 		},
 		Metrics: func(s metrics.Scrape) {
-			s.Queues(b.Broker.QueueStats())
+			s.Queues(append(b.Broker.QueueStats(), b.Corrections.QueueStats(), b.Licences.QueueStats()))
 			denials, rulesEnd := b.Broker.Denials(), b.Publisher.RulesEnd()
 			s.Counter("exchange_denials_counted_total",
 				"Denials beyond a requester's quota, counted instead of recorded one by one.", float64(denials.Counted))

@@ -10,9 +10,9 @@ import (
 
 // NewItems wires the console's pages about the department's own items.
 func NewItems(b Base, src *sources.Set, oversight Oversight, privacy Privacy) (Part, error) {
-	desk, err := itemdesk.New(itemdesk.Config{Host: b.Host, Party: b.Broker.Party(), Publisher: b.Publisher,
+	desk, err := itemdesk.New(itemdesk.Config{Host: b.Host, Party: b.Party, Publisher: b.Publisher,
 		Sources: src, Recalls: privacy.Recalls, Records: oversight.DB,
-		Audit: func(ctx context.Context, v exchange.Viewing) error { return b.Broker.View(ctx, v, "") }})
+		Audit: func(ctx context.Context, v exchange.Viewing) error { return b.Views.Record(ctx, v, "") }})
 	return Part{Jobs: []Job{b.hourly("failed to discard abandoned drafts", desk.Expire)},
 		Mount: func(f *Frontends) { f.Console.Items = desk }}, err
 }

@@ -10,7 +10,6 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/broker"
 	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/core/jobs"
@@ -48,8 +47,8 @@ type Oversight struct {
 // NewOversight wires the oversight domain, which keeps its tables in db.
 func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casework Casework) (Oversight, error) {
 	h := b.Host
-	editor := &policydraft.Editor{Host: h, Broker: b.Broker, Publisher: b.Publisher, Query: b.Query}
-	people, err := staff.New(b.Broker.Party(), db, editor.Ties)
+	editor := &policydraft.Editor{Host: h, Party: b.Party, Publisher: b.Publisher, Query: b.Query}
+	people, err := staff.New(b.Party, db, editor.Ties)
 	if err != nil {
 		return Oversight{}, fmt.Errorf("load the links between operators and administrators: %w", err)
 	}
@@ -61,10 +60,10 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casew
 	if err != nil {
 		return Oversight{}, err
 	}
-	b.Broker.Deliveries().ScreenWith(flags.Screen)
+	b.Deliveries.ScreenWith(flags.Screen)
 	flagTables := func(ctx context.Context) {
 		jobs.Every(ctx, h.Log, time.Second, "failed to flag delivered tables", func(ctx context.Context) error {
-			return b.Broker.Deliveries().Report(ctx, flags.FlagTable)
+			return b.Deliveries.Report(ctx, flags.FlagTable)
 		})
 	}
 	reviews, emergencies := review.New(ReviewConfig(b, db, flags, people)), emergency.New(EmergencyConfig(b, db))
@@ -75,10 +74,10 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casew
 		ReviewMatters: b.Publisher.Matters().Review, ParseMatters: b.Publisher.Matters().Parse,
 		Uses: b.Publisher.Matters().Uses, CountOpen: casework.Cases.CountOpen,
 		Matters: b.Publisher.Matters().Definitions, Replicate: h.ReplicateFiles,
-		Catalogue: b.Broker.Catalogue, OperatorName: editor.Name, Restore: editor.Restore})
+		Catalogue: b.Party.Catalogue, OperatorName: editor.Name, Restore: editor.Restore})
 	editor.Approvals = approvals
 	auditEvents := adminlog.Owner(func(ctx context.Context) error {
-		law, err := b.Broker.Law(ctx)
+		law, err := b.Party.Law(ctx)
 		if err != nil {
 			return err
 		}
@@ -87,8 +86,8 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casew
 	stopping, stop := context.WithCancel(context.Background())
 	forwarder := syslog.New(syslog.Config{Collector: h.Config.Syslog, Self: h.Config.Department, DB: db,
 		Acts: h.AdminLog, Index: b.Query.Index(), IndexLag: b.Query.IndexLag,
-		Viewed: broker.SharedViewsOf(b.Broker).Describe, Awaited: b.Query.AwaitsCopy,
-		Restore: b.Broker.Recovery().State, Yield: h.Priority.Yield, Clock: h.Clock, Log: h.Log,
+		Viewed: b.Views.DescribeEntry, Awaited: b.Query.AwaitsCopy,
+		Restore: b.Recovery.State, Yield: h.Priority.Yield, Clock: h.Clock, Log: h.Log,
 		Flags: flags.Summaries, Held: func() error { return h.CheckHold(host.SyslogHold) }})
 	return Oversight{DB: db, Flags: flags, Reviews: reviews, Staff: people, Syslog: forwarder, Part: Part{
 		Owners: append(flags.Owners(), reviews.Owner(), people.Owner(), approvals.Owner(), auditEvents,
@@ -149,29 +148,29 @@ func DetectorConfig(b Base, db *records.DB, people *staff.Directory, casework Ca
 	return detect.Config{
 		Self: h.Config.Department, Population: h.Config.Population, Thresholds: h.Config.Flags,
 		Engine: h.ID.Engine, TagKey: key, DB: db, Index: b.Query.Index(), Ledger: h.Ledger,
-		Viewed: b.Broker.Viewed, CatchUp: b.Cluster.SyncWithLeader, Clock: h.Clock, Log: h.Log,
+		Viewed: b.Views.Describe, CatchUp: b.Cluster.SyncWithLeader, Clock: h.Clock, Log: h.Log,
 		Staff: people, Role: casework.Cases.Role, Send: h.Peers.Batch, Detail: b.Query.Reader(exchange.ByOfficer).Detail,
 		Origin: h.Ledger.Origin(),
 		Ticket: func(ctx context.Context, o exchange.Operator) (authority.Ticket, error) {
-			return b.Broker.Party().ActiveTicket(ctx, "confirm a batch", "", o, true)
+			return b.Party.ActiveTicket(ctx, "confirm a batch", "", o, true)
 		},
 		Serves: func(ctx context.Context, dept exchange.Dept, t authority.Ticket) (serves bool, err error) {
 			err = h.Ledger.Read(ctx, func(v *ledger.View) error {
-				serves, _ = b.Broker.Party().Reader.Serves(v, dept, t)
+				serves, _ = b.Party.Reader.Serves(v, dept, t)
 				return nil
 			})
 			return serves, err
 		},
-		Record: func(ctx context.Context, v exchange.Viewing) error { return b.Broker.View(ctx, v, "") },
+		Record: func(ctx context.Context, v exchange.Viewing) error { return b.Views.Record(ctx, v, "") },
 		Calendar: func(ctx context.Context) (calendar.Calendar, error) {
-			base, err := b.Broker.Baseline(ctx)
+			base, err := b.Party.Baseline(ctx)
 			if err != nil || base == nil {
 				return shipped, err
 			}
 			return shipped.With(base.Calendar...)
 		},
 		KeptUntil: func(ctx context.Context, changed time.Time) (time.Time, error) {
-			law, err := b.Broker.Law(ctx)
+			law, err := b.Party.Law(ctx)
 			return h.Config.Retention.LogsUntil(law, changed), err
 		},
 		Ready: func() error {
@@ -191,9 +190,9 @@ func DetectorConfig(b Base, db *records.DB, people *staff.Directory, casework Ca
 // ReviewConfig connects review cases to a node.
 func ReviewConfig(b Base, db *records.DB, flags *detect.Detector, people *staff.Directory) review.Config {
 	return review.Config{
-		Party: b.Broker.Party(), DB: db, Flags: flags, Staff: people,
+		Party: b.Party, DB: db, Flags: flags, Staff: people,
 		Ready: func() error { return b.Service.Ready("node.Reviews") },
-		Row:   b.Query.Reader(exchange.ByOfficer).Peek, Basis: b.Broker.Consents().Record,
+		Row:   b.Query.Reader(exchange.ByOfficer).Peek, Basis: b.Consents.Record,
 		Append: b.Host.AppendFact, KeptUntil: b.Host.Config.Retention.RecordsUntil,
 		Suspend: func(ctx context.Context, o exchange.Operator) error {
 			_, err := b.Publisher.Suspend(ctx, admin.Suspension{Operators: []exchange.Operator{o}})
@@ -208,13 +207,13 @@ func ReviewConfig(b Base, db *records.DB, flags *detect.Detector, people *staff.
 // EmergencyConfig connects the review of emergencies to a node.
 func EmergencyConfig(b Base, db *records.DB) emergency.Config {
 	return emergency.Config{
-		Party: b.Broker.Party(), Consents: b.Broker.Consents(), DB: db,
+		Party: b.Party, Consents: b.Consents, DB: db,
 		Row: b.Query.Reader(exchange.ByOfficer).Peek, Ask: b.Host.Peers.Emergency,
 		Search: func(ctx context.Context, sight exchange.Sight, by string,
 			q exchange.LedgerQuery) ([]exchange.LedgerRow, string, error) {
 			return b.Query.Reader(sight).Search(ctx, by, q)
 		},
-		Audit: func(ctx context.Context, v exchange.Viewing) error { return b.Broker.View(ctx, v, "") },
+		Audit: func(ctx context.Context, v exchange.Viewing) error { return b.Views.Record(ctx, v, "") },
 		Publish: func(ctx context.Context, a emergency.Act, commitment gm.Digest) error {
 			_, err := b.Publisher.ReviewSigned(ctx, governance.ReviewAct(a), commitment)
 			return err

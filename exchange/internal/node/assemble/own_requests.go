@@ -16,12 +16,12 @@ import (
 func newOwnRequests(b Base, network *inquiry.Service, members func() []exchange.Dept,
 	blocked func(ctx context.Context, subject, actor exchange.Subject, onPaper bool) (bool, error),
 ) (*ownrecord.Service, *ownrecord.Representation) {
-	p := b.Broker.Party()
-	consents := b.Broker.Consents()
+	p := b.Party
+	consents := b.Consents
 	exchanges := broker.OwnRequestsOf(b.Broker)
 	requests := ownrequest.New(ownrequest.Config{Party: p, Consents: consents, Ask: exchanges.Ask, Send: network.Send})
 	registers := relationship.New(relationship.Config{Party: p, Requests: requests, Send: network.Send,
-		StillRelated: exchanges.StillRelated, Blocked: blocked, Record: b.Broker.View})
+		StillRelated: exchanges.StillRelated, Blocked: blocked, Record: b.Views.Record})
 	network.HandleMember(ownrequest.OpRelay, requests.Relay)
 	network.HandleMember(relationship.OpStatus, registers.Status)
 	consents.Registers = registers

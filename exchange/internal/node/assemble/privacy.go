@@ -18,26 +18,24 @@ type Privacy struct {
 	Recalls *recall.Service
 }
 
-// NewPrivacy wires the privacy domain. The broker builds the components that take part in an exchange.
+// NewPrivacy wires the privacy domain. NewBroker builds the components that take part in an exchange.
 func NewPrivacy(b Base, core Core) Privacy {
-	recalls := recall.New(b.Broker.Party(), b.Query.Reader(exchange.BySystem))
-	disposals := broker.DisposalsOf(b.Broker)
-	corrections := broker.CorrectionsOf(b.Broker)
+	recalls := recall.New(b.Party, b.Query.Reader(exchange.BySystem))
 	return Privacy{Recalls: recalls, Part: Part{
 		Owners: []lifecycle.Owner{recalls.Owner()},
-		Jobs: []Job{b.Broker.CorrectLoop, b.Broker.VoidLoop, b.Broker.CertifyLoop, disposals.Run,
-			corrections.ReviewLoop,
-			func(ctx context.Context) { b.Broker.Recovery().Run(ctx, b.Host.Peers) },
-			func(ctx context.Context) { recalls.RecallLostDeposits(ctx, b.Broker.Recovery().Record) },
+		Jobs: []Job{b.Corrections.DeliverLoop, b.Corrections.VoidLoop, b.Broker.CertifyLoop, b.Disposals.Run,
+			b.Corrections.ReviewLoop,
+			func(ctx context.Context) { b.Recovery.Run(ctx, b.Host.Peers) },
+			func(ctx context.Context) { recalls.RecallLostDeposits(ctx, b.Recovery.Record) },
 			func(ctx context.Context) { core.Events.Journal.Scan(ctx, recalls.Events()) }},
 		Early:       []Early{{b.Broker.EraseLoop, "it carries out only what the ledger says"}},
-		Subscribers: []host.Subscriber{{Entry: corrections.Entry}},
+		Subscribers: []host.Subscriber{{Entry: b.Corrections.Entry}},
 		Mount: func(f *Frontends) {
 			f.API.Recalls, f.Console.Recalls = recalls, recalls
 			f.Console.Corrections = service.ReceivedCorrections{Service: b.Service}
-			f.API.CourtOrders = b.Broker.Consents()
-			f.Peer.Corrector, f.Peer.Details = corrector{b.Broker}, b.Broker.Recovery()
-			f.Peer.Disposals = disposals.Receive
+			f.API.CourtOrders = b.Consents
+			f.Peer.Corrector, f.Peer.Details = corrector{b.Services}, b.Recovery
+			f.Peer.Disposals = b.Disposals.Receive
 			admin.ListNotices().Handle(f.Admin, anyCaller(b.Service.Notices))
 			admin.ListInquiries().Handle(f.Admin, anyCaller(b.Service.Inquiries))
 			admin.ListCorrections().Handle(f.Admin, caughtUp(b, NoInput(b.Service.Corrections)))
@@ -60,8 +58,8 @@ func NewPrivacy(b Base, core Core) Privacy {
 }
 
 // corrector catches up with the leader before it rejects a message about a correction.
-type corrector struct{ broker *broker.Broker }
+type corrector struct{ services broker.Services }
 
 func (c corrector) Hear(ctx context.Context, from exchange.Dept, message []byte) error {
-	return c.broker.Party().Recheck(ctx, func() error { return c.broker.Hear(ctx, from, message) })
+	return c.services.Party.Recheck(ctx, func() error { return c.services.Corrections.Receive(ctx, from, message) })
 }

@@ -33,31 +33,31 @@ type Supply struct {
 // whether any can report a change. systems returns their names.
 func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func(system string) bool,
 	mayReport func() bool, systems func() []string) (Supply, error) {
-	p := b.Broker.Party()
+	p := b.Party
 	watches, err := watch.Open(watch.Config{Party: p, DB: p.DB, Exchange: b.Broker.Watches(), Peer: b.Host.Peers,
 		MayAsk: mayAsk, MayReport: mayReport, Systems: systems})
 	if err != nil {
 		return Supply{}, err
 	}
-	licence.TrustSeals(b.Broker.Licences(), b.Host.SealRoots)
-	deposits := deposit.New(deposit.Config{Party: p, DB: p.DB, Licences: b.Broker.Licences(), Audit: b.Broker.View,
-		KeptUntil: b.Host.Config.Retention.RecordsUntil, AdmitGuardian: b.Broker.Consents().AdmitGuardianFor,
-		Scans: b.Broker.Consents(),
+	licence.TrustSeals(b.Licences, b.Host.SealRoots)
+	deposits := deposit.New(deposit.Config{Party: p, DB: p.DB, Licences: b.Licences, Audit: b.Views.Record,
+		KeptUntil: b.Host.Config.Retention.RecordsUntil, AdmitGuardian: b.Consents.AdmitGuardianFor,
+		Scans: b.Consents,
 		Restored: func() (bool, error) {
-			state, err := b.Broker.Recovery().State()
+			state, err := b.Recovery.State()
 			return state.RestoredAt != 0, err
 		},
 		CheckHold: func(item exchange.Item) error {
-			return b.Broker.Recovery().CheckHold(recovery.HoldItem + string(item))
+			return b.Recovery.CheckHold(recovery.HoldItem + string(item))
 		}})
 	b.Service.OnCopy(deposits.NoteFetched)
-	rolls := broker.RollsOf(b.Broker)
-	matches := match.New(match.Config{Party: p, Index: b.Broker.Deliveries(), Exchange: b.Broker, Gate: rolls,
-		Send: b.Host.Peers.Roll, Recalled: privacy.Recalls.Recalled, MayAsk: mayAsk, Yield: b.Host.Priority.Yield})
-	vault := sources.NewVaultCheck(b.Host, b.Broker.Licences(), deposits)
+	matches := match.New(match.Config{Party: p, Index: b.Deliveries, Exchange: b.Broker, Duties: b.Consents,
+		Gate: broker.RollsOf(b.Broker), Send: b.Host.Peers.Roll, Recalled: privacy.Recalls.Recalled, MayAsk: mayAsk,
+		Yield: b.Host.Priority.Yield})
+	vault := sources.NewVaultCheck(b.Host, b.Licences, deposits)
 	return Supply{Deposits: deposits, Matches: matches, Watches: watches, Vault: vault, Part: Part{
 		Owners: []lifecycle.Owner{manifest.Owner(), deposits.Owner(), watches.Owner(), matches.Owner()},
-		Jobs:   []Job{b.Broker.LicenceLoop, watches.Run, rolls.Run, matches.Run},
+		Jobs:   []Job{b.Licences.CommitLoop, watches.Run, b.Rolls.Run, matches.Run},
 		Early: []Early{{src.Watch, "doctor shows the sources of an isolated node; loads check the ledger themselves"},
 			{vault.Run, "it only reads, and doctor shows its result"}},
 		Subscribers: []host.Subscriber{{Entry: watches.Entry}},
@@ -70,7 +70,7 @@ func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func
 		Mount: func(f *Frontends) {
 			f.API.Deposits, f.API.Events = deposits, core.Events.API(watches)
 			f.Peer.Watches = watches
-			f.Peer.Roll = rolls.Receive
+			f.Peer.Roll = b.Rolls.Receive
 			f.API.Matches = matches
 			admin.ProbeSources().Handle(f.Admin, NoInput(src.Probe))
 			admin.CheckVault().Handle(f.Admin, NoInput(vault.Report))
@@ -92,7 +92,7 @@ func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func
 
 // mountWithheld adds the front ends of the corrected fields and refused licence rows.
 func mountWithheld(b Base, f *Frontends) {
-	withheld := service.Withheld{Broker: b.Broker}
+	withheld := service.Withheld{Services: b.Services}
 	f.Console.Withheld = withheld
 	admin.ListWithheld().Handle(f.Admin, NoInput(withheld.List))
 	admin.ShowWithheld().Handle(f.Admin, caughtUp(b,

@@ -52,7 +52,7 @@ func (l *Ledger) Prune(ctx context.Context, now time.Time) (done []admin.Pruned,
 	if err := l.awaitWhole(ctx, "node.Prune"); err != nil { // the membership history must have seen every entry
 		return done, err
 	}
-	law, err := l.broker.Law(ctx)
+	law, err := l.services.Party.Law(ctx)
 	if err != nil {
 		return done, err
 	}

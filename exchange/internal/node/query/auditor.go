@@ -35,12 +35,12 @@ func NewAuditor(l *Ledger, notices notice.Library) (Auditor, error) {
 func (a Auditor) record(ctx context.Context, officer, action string, entries int, about map[string]string,
 	subject string) error {
 	read := exchange.Viewing{Action: action, Entries: entries, Sight: a.reader.sight, By: officer, For: about}
-	return a.reader.query.broker.View(ctx, read, subject)
+	return a.reader.query.services.Views.Record(ctx, read, subject)
 }
 
 // Names lists the departments and purposes.
 func (a Auditor) Names(ctx context.Context) (audit.Names, error) {
-	words, err := a.reader.query.broker.Words(ctx)
+	words, err := a.reader.query.services.Party.Words(ctx)
 	names := audit.Names{Purposes: words.Purposes}
 	for dept, m := range a.reader.query.host.Members() {
 		names.Departments = append(names.Departments, policy.Term{Code: string(dept), ZH: m.Name, EN: m.NameEN})

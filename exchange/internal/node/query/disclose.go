@@ -85,7 +85,7 @@ func (l *Ledger) putWithTable(out *audit.Writer, to *envelope.Sealer, e ledger.E
 	if len(x.Detail) == 0 {
 		return out.Put(x)
 	}
-	parts, err := l.broker.Deliveries().Disclose(e.Author, e.ID)
+	parts, err := l.services.Deliveries.Disclose(e.Author, e.ID)
 	if err != nil {
 		return err
 	}
@@ -162,14 +162,14 @@ func (l *Ledger) eachDetail(ctx context.Context, d *admin.Disclosed, to *envelop
 
 // detail returns the sealed detail of an access, nil when it is not here or was erased.
 func (l *Ledger) detail(e ledger.Entry, to *envelope.Sealer) ([]byte, error) {
-	sealed, ok, err := l.broker.SealedBody(e.Author, e.ID)
+	sealed, ok, err := l.services.Party.SealedBody(e.Author, e.ID)
 	if err != nil || !ok {
 		return nil, err
 	}
 	if to == nil {
 		return sealed, nil
 	}
-	raw, ok, err := l.broker.Body(e.Author, e.ID)
+	raw, ok, err := l.services.Party.Body(e.Author, e.ID)
 	switch {
 	case exchange.Is(err, exchange.Unavailable): // the keys are away
 		return nil, err

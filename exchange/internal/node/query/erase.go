@@ -88,7 +88,7 @@ func (l *Ledger) checkShared(index uint64, access ledger.Entry, reason ledger.Er
 	if reason != ledger.EraseRequest {
 		return nil
 	}
-	body, _, err := l.broker.Party().BodyOf(access)
+	body, _, err := l.services.Party.BodyOf(access)
 	if err == nil && body.Subject.RollSize() > 1 {
 		return fmt.Errorf("entry %d is part of a match of %d people, and cannot be erased at one person's request",
 			index, body.Subject.RollSize())

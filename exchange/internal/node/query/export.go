@@ -69,7 +69,7 @@ func (l *Ledger) Export(ctx context.Context, by admin.Principal, r verify.Range,
 		if !details || ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		raw, _, err := l.broker.Body(e.Author, e.ID)
+		raw, _, err := l.services.Party.Body(e.Author, e.ID)
 		return raw, err
 	}
 	x.Details, err = verify.ExportRange(w, l.host.ID.Engine, key, verify.RangeSelection{Range: r, Exporter: l.host.Config.Department, Created: l.host.Clock(),

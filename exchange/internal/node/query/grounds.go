@@ -25,7 +25,7 @@ func (r Reader) body(row exchange.LedgerRow) (body ledger.Body, ok bool, err err
 	if err != nil || !row.Open {
 		return body, false, err
 	}
-	raw, ok, err := r.query.broker.Body(row.Author, id)
+	raw, ok, err := r.query.services.Party.Body(row.Author, id)
 	if err != nil || !ok {
 		return body, false, err
 	}
@@ -93,7 +93,7 @@ func (a Auditor) Grounds(ctx context.Context, at uint64, language lang.Language)
 	if err != nil {
 		return g, err
 	}
-	words, err := l.broker.Words(ctx)
+	words, err := l.services.Party.Words(ctx)
 	if err != nil {
 		return g, err
 	}

@@ -26,6 +26,7 @@ type Ledger struct {
 	host       *host.Host
 	cluster    *cluster.Cluster
 	broker     *broker.Broker
+	services   broker.Services
 	index      *index.Index
 	membership *verify.Membership
 	ordered    chan struct{} // wakes ApproveMembership after an entry of the authority
@@ -40,8 +41,8 @@ type Ledger struct {
 
 // Open returns a Ledger over the stored index, which its ledger subscribers continue. Call it before the ledger
 // starts.
-func Open(h *host.Host, c *cluster.Cluster, b *broker.Broker) (*Ledger, error) {
-	l := &Ledger{host: h, cluster: c, broker: b, declared: map[string][2]exchange.Dept{},
+func Open(h *host.Host, c *cluster.Cluster, b *broker.Broker, s broker.Services) (*Ledger, error) {
+	l := &Ledger{host: h, cluster: c, broker: b, services: s, declared: map[string][2]exchange.Dept{},
 		membership: verify.NewMembership(h.ID.Engine, len(h.ID.Anchors.Frames)), ordered: make(chan struct{}, 1)}
 	if err := l.loadIndex(); err != nil {
 		return nil, fmt.Errorf("open the search index: %w", err)
@@ -160,7 +161,7 @@ func (l *Ledger) applyErasure(t ledger.Told) {
 			l.unfinished.done(awaitDetail, entryName{x.Holder, x.Entry})
 			l.unfinished.add(awaitDeletion, entryName{x.Holder, x.Entry}, t.Index)
 			l.progress.erased.Store(t.Index + 1)
-			l.broker.Party().Lifecycle.NoteErasure(erased.Index, erased.Time)
+			l.services.Party.Lifecycle.NoteErasure(erased.Index, erased.Time)
 			l.broker.Erase(x.Holder, x.Entry)
 		}
 	}
@@ -180,7 +181,7 @@ func (l *Ledger) applyDisposal(t ledger.Told) {
 	if ack.Holder == l.host.Config.Department {
 		err = l.broker.Disposed(e.Author, ack.Entries)
 	} else {
-		err = broker.DisposalsOf(l.broker).Certified(ack.Holder, ack.Entries)
+		err = l.services.Disposals.CertifiedHere(ack.Holder, ack.Entries)
 	}
 	if err != nil {
 		l.host.Log.Warn("failed to note a disposal certificate; retrying at the next start",

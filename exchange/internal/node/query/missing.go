@@ -25,7 +25,7 @@ func (a Reader) Missing(ctx context.Context, q exchange.LedgerQuery) (exchange.M
 
 // missing names the members that have not returned, since a restore, details of accesses that may match q.
 func (l *Ledger) missing(ctx context.Context, q exchange.LedgerQuery) (exchange.Missing, error) {
-	m, err := l.broker.Recovery().Missing(ctx)
+	m, err := l.services.Recovery.Missing(ctx)
 	excluded := func(member exchange.Dept) bool {
 		return q.Kind == ledger.KindView.String() ||
 			slices.ContainsFunc([]exchange.Dept{q.Dept, q.Requester, q.Holder, q.Party}, func(list exchange.Dept) bool {
@@ -41,7 +41,7 @@ func (l *Ledger) missing(ctx context.Context, q exchange.LedgerQuery) (exchange.
 
 // lackingDetails names, for an evidence file, the members that have not returned their details since a restore.
 func (l *Ledger) lackingDetails(ctx context.Context) (verify.Partial, error) {
-	m, err := l.broker.Recovery().Missing(ctx)
+	m, err := l.services.Recovery.Missing(ctx)
 	return verify.Partial{Awaited: m.Awaited, Removed: m.Removed}, err
 }
 

@@ -57,7 +57,7 @@ func (a Reader) Search(ctx context.Context, who string, q exchange.LedgerQuery) 
 		rows = slices.DeleteFunc(rows, func(r exchange.LedgerRow) bool { return !known(r) })
 	}
 	if q.OfPerson() {
-		err = a.query.broker.View(ctx, exchange.Viewing{Action: "search", Entries: len(rows), Sight: a.sight, By: who, For: q.Looked()}, q.Subject)
+		err = a.query.services.Views.Record(ctx, exchange.Viewing{Action: "search", Entries: len(rows), Sight: a.sight, By: who, For: q.Looked()}, q.Subject)
 	}
 	if err != nil {
 		return nil, "", err
@@ -71,7 +71,7 @@ func (a Reader) marked(q exchange.LedgerQuery) (exchange.LedgerQuery, error) {
 		return q, nil
 	}
 	var err error
-	q.Mark, err = a.query.broker.Mark(q.Subject)
+	q.Mark, err = a.query.services.Views.Pseudonym(q.Subject)
 	return q, err
 }
 
@@ -82,7 +82,7 @@ func (a Reader) finder(ctx context.Context, q *exchange.LedgerQuery) (_ index.Fi
 	}
 	var tables []uint64
 	if q.Subject != "" {
-		tables, err = a.query.broker.Deliveries().About(ctx, normalize.MentionKeys(q.Subject))
+		tables, err = a.query.services.Deliveries.About(ctx, normalize.MentionKeys(q.Subject))
 	}
 	return a.query.index.WithTables(tables), err
 }
@@ -157,7 +157,7 @@ func (a Reader) Feed(_ context.Context, after int64, limit int) ([]exchange.Ledg
 func (a Reader) Row(ctx context.Context, who string, at uint64) (exchange.LedgerRow, error) {
 	row, err := a.Peek(at)
 	if err == nil && row.Open {
-		err = a.query.broker.View(ctx, exchange.Viewing{Action: "show", Entries: 1, Sight: a.sight, By: who, For: map[string]string{"entry": fmt.Sprint(at)}}, "")
+		err = a.query.services.Views.Record(ctx, exchange.Viewing{Action: "show", Entries: 1, Sight: a.sight, By: who, For: map[string]string{"entry": fmt.Sprint(at)}}, "")
 	}
 	if err != nil {
 		return exchange.LedgerRow{}, err
@@ -249,7 +249,7 @@ func (a Reader) Evidence(ctx context.Context, who string, indices []uint64) ([]b
 	entries := strings.Join(strings.Fields(strings.Trim(fmt.Sprint(indices), "[]")), ", ")
 	v := exchange.Viewing{Action: "export", Entries: len(indices), Sight: a.sight, By: who,
 		For: map[string]string{"entry": entries}}
-	if err := a.query.broker.View(ctx, v, ""); err != nil {
+	if err := a.query.services.Views.Record(ctx, v, ""); err != nil {
 		return nil, err
 	}
 	return file, nil
@@ -269,7 +269,7 @@ func (a Reader) selection(ctx context.Context, indices []uint64) (verify.Selecti
 		if err != nil {
 			return sel, err
 		}
-		raw, ok, err := a.query.broker.Body(e.Author, e.ID)
+		raw, ok, err := a.query.services.Party.Body(e.Author, e.ID)
 		if err != nil {
 			return sel, err
 		}

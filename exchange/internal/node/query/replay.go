@@ -35,7 +35,7 @@ func (l *Ledger) replay(ctx context.Context, req admin.ReplayRequest, checked bo
 		return page, err
 	}
 	var book governance.RuleBook
-	if book.Words, err = l.broker.Words(ctx); err != nil {
+	if book.Words, err = l.services.Party.Words(ctx); err != nil {
 		return page, err
 	}
 	book.Words.Published = checked

@@ -70,7 +70,7 @@ func (s Subjects) AwaitingDetail(ctx context.Context, size uint64) ([]uint64, er
 
 // Missing names the members that have not returned their part since a restore.
 func (s Subjects) Missing(ctx context.Context) (exchange.Missing, error) {
-	return s.query.broker.Recovery().Missing(ctx)
+	return s.query.services.Recovery.Missing(ctx)
 }
 
 // Prove returns an evidence file of the entries and the list, without the entries' details.

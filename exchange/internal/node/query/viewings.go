@@ -6,14 +6,13 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/broker"
 	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/ledger"
 )
 
 // RecordView records that the node's administrator looks at what tells of people.
 func (l *Ledger) RecordView(ctx context.Context, by admin.Principal, action string, entries int, at map[string]string) error {
-	return l.broker.View(ctx, exchange.Viewing{Action: action, Entries: entries, Sight: exchange.ByUser, By: by.Name, For: at}, "")
+	return l.services.Views.Record(ctx, exchange.Viewing{Action: action, Entries: entries, Sight: exchange.ByUser, By: by.Name, For: at}, "")
 }
 
 // viewing is what everybody sees of an entry that somebody has looked, nil for others.
@@ -26,7 +25,7 @@ func viewing(e ledger.Entry) *exchange.Viewing {
 
 // SharedRecorder returns the recorder of audited reads whose ledger entry author writes for all members.
 func (l *Ledger) SharedRecorder(author exchange.Dept, secret []byte, begun time.Time) viewlog.RecordFunc {
-	return broker.SharedViewsOf(l.broker).Recorder(author, secret, begun, l.reopenViewing)
+	return l.services.Views.Shared(author, secret, begun, l.reopenViewing)
 }
 
 // AwaitsCopy reports whether a row is another member's audited read, to which this one may yet attach its record.
@@ -44,7 +43,7 @@ func (l *Ledger) acceptsCopy(recorded time.Time) bool {
 
 // reopenViewing has an entry found by who has looked and for what, if this department has a record of it.
 func (l *Ledger) reopenViewing(e ledger.Entry) {
-	v, err := broker.SharedViewsOf(l.broker).Describe(e.Author, e.ID, exchange.Viewing{})
+	v, err := l.services.Views.DescribeEntry(e.Author, e.ID, exchange.Viewing{})
 	if err != nil {
 		l.host.Log.Warn("failed to read the record of an audited read", "entry", e.ID.String(), "err", err)
 		return
@@ -66,7 +65,7 @@ func (l *Ledger) viewed(row exchange.LedgerRow) (exchange.LedgerRow, error) {
 	if err != nil {
 		return row, err
 	}
-	v, err := broker.SharedViewsOf(l.broker).Describe(row.Author, id, *row.Viewing)
+	v, err := l.services.Views.DescribeEntry(row.Author, id, *row.Viewing)
 	row.Viewing = &v
 	return row, err
 }

@@ -25,7 +25,7 @@ func (c corrections) stored(ctx context.Context, p exchange.Page) ([]exchange.Co
 	if !c.service.cluster.Current() {
 		return nil, "", cluster.NotCurrent("node.Corrections")
 	}
-	return c.service.broker.Corrections(ctx, p)
+	return c.service.services.Corrections.List(ctx, p)
 }
 
 // OnCorrection sets a function that is called before a holder is asked to correct a response. An error stops that. Call
@@ -52,7 +52,7 @@ func (c corrections) AnswerCorrection(ctx context.Context, system, id string, r 
 	if !c.service.cluster.Current() {
 		return exchange.Correction{}, cluster.NotCurrent("node.AnswerCorrection")
 	}
-	return c.service.broker.AnswerCorrection(ctx, system, id, r)
+	return c.service.services.Corrections.Rule(ctx, system, id, r)
 }
 
 // Correction returns one of them.
@@ -63,7 +63,7 @@ func (c corrections) Correction(ctx context.Context, id string) (exchange.Correc
 	if err := c.service.cluster.SyncWithLeader(ctx); err != nil {
 		return exchange.Correction{}, err
 	}
-	return c.service.broker.Correction(ctx, id)
+	return c.service.services.Corrections.Get(ctx, id)
 }
 
 // Corrections lists this department's corrections, and the others' unanswered and latest ones.

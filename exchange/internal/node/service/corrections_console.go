@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/broker"
 )
 
 // ReceivedCorrections is the correction requests about this department's data, as its officers see them.
@@ -12,7 +11,7 @@ type ReceivedCorrections struct{ Service *Service }
 
 // Waiting returns the unanswered ones, without their subjects and values.
 func (c ReceivedCorrections) Waiting(ctx context.Context) ([]exchange.Correction, error) {
-	return broker.CorrectionsOf(c.Service.broker).Waiting(ctx)
+	return c.Service.services.Corrections.Waiting(ctx)
 }
 
 // Show returns one in full, once the read is recorded.
@@ -21,13 +20,13 @@ func (c ReceivedCorrections) Show(ctx context.Context, officer, id string) (none
 	if err != nil {
 		return none, err
 	}
-	if found.Holder != c.Service.broker.Party().Self {
+	if found.Holder != c.Service.services.Party.Self {
 		return none, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
 			Msg: "the correction is about another department's data"}
 	}
 	read := exchange.Viewing{Action: "show", Entries: 1, Sight: exchange.ByOfficer, By: officer,
 		For: map[string]string{"correction": id}}
-	if err := c.Service.broker.View(ctx, read, ""); err != nil {
+	if err := c.Service.services.Views.Record(ctx, read, ""); err != nil {
 		return none, err
 	}
 	return found, nil

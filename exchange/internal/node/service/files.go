@@ -47,7 +47,7 @@ func (f files) ReadableCopy(ctx context.Context, system, id string, field exchan
 	if err != nil {
 		return nil, err
 	}
-	maker := readable.Maker{Party: f.service.broker.Party(), Department: func(d exchange.Dept) string {
+	maker := readable.Maker{Party: f.service.services.Party, Department: func(d exchange.Dept) string {
 		return cmp.Or(f.service.host.Members()[d].Name, string(d))
 	}, SealRoots: f.service.host.SealRoots()}
 	archive, hash, err := maker.Make(ctx, c)
@@ -76,7 +76,7 @@ func (f files) Upload(ctx context.Context, system string, form exchange.FileForm
 	if err := f.roomFor(2 * form.Size); err != nil { // in pieces, and then whole
 		return exchange.Upload{}, err
 	}
-	return f.service.broker.Upload(ctx, system, form)
+	return f.service.services.Licences.Upload(ctx, system, form)
 }
 
 // Receive takes a piece of it.
@@ -84,12 +84,12 @@ func (f files) Receive(ctx context.Context, system, id string, n int, piece []by
 	if err := f.roomFor(exchange.MaxPart); err != nil { // others send theirs meanwhile
 		return exchange.Upload{}, err
 	}
-	return f.service.broker.Receive(ctx, system, id, n, piece)
+	return f.service.services.Licences.Receive(ctx, system, id, n, piece)
 }
 
 // Attach stores a file for a licence.
 func (s *Service) Attach(_ context.Context, a admin.Attachment) (admin.None, error) {
-	return admin.None{}, s.broker.PlacePart(a.Form, a.Content)
+	return admin.None{}, s.services.Licences.StoreFile(a.Form, a.Content)
 }
 
 // CheckCopy returns that, if the holder has signed it about this very file.
@@ -99,6 +99,6 @@ func (s *Service) CheckCopy(ctx context.Context, a admin.CopyAct) (exchange.Anno
 
 // CheckReadable verifies the annotated document of a readable copy.
 func (s *Service) CheckReadable(ctx context.Context, a admin.ReadableAct) (string, error) {
-	p := s.broker.Party()
+	p := s.services.Party
 	return readable.Verify(p.Engine, readable.Claim(a), readable.ByLedger(ctx, p))
 }

@@ -18,17 +18,17 @@ type licences struct{ service *Service }
 
 // IssueLicence issues a licence, or its next version.
 func (l licences) IssueLicence(ctx context.Context, system string, f exchange.LicenceForm) (exchange.Licence, error) {
-	return l.service.broker.IssueLicence(ctx, system, f)
+	return l.service.services.Licences.Issue(ctx, system, f)
 }
 
 // ChangeLicence suspends, resumes or revokes one.
 func (l licences) ChangeLicence(ctx context.Context, system string, c exchange.LicenceChange) (exchange.Licence, error) {
-	return l.service.broker.ChangeLicence(ctx, system, c)
+	return l.service.services.Licences.Change(ctx, system, c)
 }
 
 // Licence returns one of this department's.
 func (l licences) Licence(ctx context.Context, id string) (exchange.Licence, error) {
-	return l.service.broker.Licence(ctx, id)
+	return l.service.services.Licences.Get(ctx, id)
 }
 
 // Lapsed returns a page of a system's answers about licences that are not valid any more.
@@ -44,11 +44,11 @@ func (l licences) Lapsed(ctx context.Context, system string, p exchange.Page) ([
 func (s *Service) License(ctx context.Context, by admin.Principal, a admin.LicenceAct) (l exchange.Licence, err error) {
 	switch {
 	case a.Issue != nil:
-		return s.broker.IssueLicence(ctx, byHand, *a.Issue)
+		return s.services.Licences.Issue(ctx, byHand, *a.Issue)
 	case a.Change != nil:
-		return s.broker.ChangeLicence(ctx, byHand, *a.Change)
+		return s.services.Licences.Change(ctx, byHand, *a.Change)
 	}
-	if l, err = s.broker.Licence(ctx, a.ID); err == nil {
+	if l, err = s.services.Licences.Get(ctx, a.ID); err == nil {
 		err = s.query.RecordView(ctx, by, "show", 1, map[string]string{"licence": a.ID})
 	}
 	return l, err
@@ -79,16 +79,16 @@ func (s *Service) LicenseAll(ctx context.Context, in admin.LicenceRows) ([]admin
 			unissued = append(unissued, refused.Row{Form: in.Forms[i], Cause: row.Refused.Msg})
 		}
 	}
-	return rows, cmp.Or(ctx.Err(), licence.ImportsOf(s.broker.Licences()).Record(ctx, unissued...))
+	return rows, cmp.Or(ctx.Err(), licence.ImportsOf(s.services.Licences).Record(ctx, unissued...))
 }
 
 func (s *Service) licenseRow(ctx context.Context, f exchange.LicenceForm, check bool) admin.LicenceRow {
 	var l exchange.Licence
 	var err error
 	if check {
-		err = s.broker.CheckLicence(ctx, f)
+		err = s.services.Licences.Check(ctx, f)
 	} else {
-		l, err = s.broker.IssueLicence(ctx, byHand, f)
+		l, err = s.services.Licences.Issue(ctx, byHand, f)
 	}
 	switch {
 	case err != nil:
@@ -105,7 +105,7 @@ func (s *Service) licenseRow(ctx context.Context, f exchange.LicenceForm, check 
 
 // Lapsing lists them. Who looks is recorded, since it tells whose they are.
 func (s *Service) Lapsing(ctx context.Context, by admin.Principal) (admin.LapsingList, error) {
-	list, more, err := s.broker.Lapsing()
+	list, more, err := s.services.Licences.Expiring()
 	if err == nil && len(list) > 0 {
 		err = s.query.RecordView(ctx, by, "show", len(list), map[string]string{"licence": "ending"})
 	}

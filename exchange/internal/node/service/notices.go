@@ -23,12 +23,12 @@ func (s notices) due(ctx context.Context, system string, p exchange.Page, foreig
 	if !s.service.cluster.Current() {
 		return nil, "", cluster.NotCurrent("node.DueNotices")
 	}
-	list, next, err := s.service.broker.DueNotices(ctx, p)
+	list, next, err := s.service.services.Notices.Due(ctx, p)
 	if err != nil {
 		return nil, "", err
 	}
 	list = slices.DeleteFunc(list, foreign)
-	if err := s.service.broker.Lists(ctx, system, "due", len(list)); err != nil {
+	if err := s.service.services.Views.RecordList(ctx, system, "due", len(list)); err != nil {
 		return nil, "", err
 	}
 	return list, next, nil
@@ -39,7 +39,7 @@ func (s notices) DeliverNotice(ctx context.Context, system, id string, d exchang
 	if !s.service.cluster.Current() {
 		return exchange.OwedNotice{}, cluster.NotCurrent("node.DeliverNotice")
 	}
-	return s.service.broker.DeliverNotice(ctx, system, id, d)
+	return s.service.services.Notices.MarkDelivered(ctx, system, id, d)
 }
 
 // DeferNotice withholds a notice until a date.
@@ -47,7 +47,7 @@ func (s notices) DeferNotice(ctx context.Context, system, id string, d exchange.
 	if !s.service.cluster.Current() {
 		return exchange.OwedNotice{}, cluster.NotCurrent("node.DeferNotice")
 	}
-	return s.service.broker.DeferNotice(ctx, system, id, d)
+	return s.service.services.Notices.Defer(ctx, system, id, d)
 }
 
 // Inquiries returns a page of the consents about which people have to be asked. That the system is
@@ -55,7 +55,7 @@ func (s notices) DeferNotice(ctx context.Context, system, id string, d exchange.
 func (s notices) Inquiries(ctx context.Context, system string, p exchange.Page) ([]exchange.Inquiry, string, error) {
 	list, next, err := s.service.inquiries(ctx, p)
 	if err == nil {
-		err = s.service.broker.Lists(ctx, system, "inquiries", len(list))
+		err = s.service.services.Views.RecordList(ctx, system, "inquiries", len(list))
 	}
 	if err != nil {
 		return nil, "", err
@@ -67,12 +67,12 @@ func (s *Service) inquiries(ctx context.Context, p exchange.Page) ([]exchange.In
 	if !s.cluster.Current() {
 		return nil, "", cluster.NotCurrent("node.Inquiries")
 	}
-	return s.broker.Inquiries(ctx, p)
+	return s.services.Consents.Unconfirmed(ctx, p)
 }
 
 // Confirm records what a person has said about a consent.
 func (s notices) Confirm(ctx context.Context, system, id string, r exchange.Reply) (exchange.AuthorityInfo, error) {
-	return s.service.broker.Confirm(ctx, system, id, r)
+	return s.service.services.Consents.Confirm(ctx, system, id, r)
 }
 
 // Notices returns a page of what people were not told yet, deferred or due.
@@ -81,7 +81,7 @@ func (s *Service) Notices(ctx context.Context, cursor string) (page admin.Notice
 	if !s.cluster.Current() {
 		return page, cluster.NotCurrent("node.Notices")
 	}
-	list, next, err := s.broker.UndeliveredNotices(ctx, exchange.Page{Cursor: cursor})
+	list, next, err := s.services.Notices.Undelivered(ctx, exchange.Page{Cursor: cursor})
 	for _, o := range list {
 		info := admin.NoticeInfo{Exchange: o.ID, Index: o.Receipt.Index, Holder: o.Holder, Unit: o.Unit, State: o.State, Due: o.Due, Deferred: o.Deferred}
 		if o.Deferral != nil {

@@ -58,7 +58,7 @@ func (o Oversight) audit(ctx context.Context, who, what, id string, shown int) e
 	if id == everything {
 		v.Action = "search"
 	}
-	return o.service.broker.View(ctx, v, "")
+	return o.service.services.Views.Record(ctx, v, "")
 }
 
 // Flags returns a page of flags and the cursor of the next.

@@ -20,6 +20,7 @@ type Service struct {
 	host      *host.Host
 	cluster   *cluster.Cluster
 	broker    *broker.Broker
+	services  broker.Services
 	query     *query.Ledger
 	publisher *publish.Publisher
 	onCopy    func(exchange.Part) error
@@ -28,17 +29,20 @@ type Service struct {
 }
 
 // New returns the service of a node.
-func New(h *host.Host, c *cluster.Cluster, b *broker.Broker, q *query.Ledger, p *publish.Publisher) *Service {
-	return &Service{host: h, cluster: c, broker: b, query: q, publisher: p}
+func New(h *host.Host, c *cluster.Cluster, b *broker.Broker, s broker.Services, q *query.Ledger,
+	p *publish.Publisher) *Service {
+	return &Service{host: h, cluster: c, broker: b, services: s, query: q, publisher: p}
 }
 
 // WithBackends returns c with the implementations of the API's routes.
 func (s *Service) WithBackends(c server.Config) server.Config {
 	c.Exchanges, c.Notices, c.Corrections, c.Disposals = answers{s}, notices{s}, corrections{s}, disposals{s}
 	c.Licences, c.Files, c.ReadableCopies = licences{s}, files{s}, files{s}
-	c.Authorities, c.Catalogue, c.Ledger = s.broker, s.broker, s.query.Reader(exchange.BySystem)
-	c.PopulationOf, c.Read = s.broker.Party().PopulationOf, s.cluster.Read
-	c.CallDuties = consent.NewCallDuties(s.broker.Consents())
+	c.Authorities = s.services.Consents
+	c.Catalogue = s.services.Party
+	c.Ledger = s.query.Reader(exchange.BySystem)
+	c.PopulationOf, c.Read = s.services.Party.PopulationOf, s.cluster.Read
+	c.CallDuties = consent.NewCallDuties(s.services.Consents)
 	c.Limits = &s.host.Limits
 	c.Unit = func(u exchange.Unit) server.Unit { return within{s, u} }
 	return c

@@ -44,7 +44,7 @@ func (w within) Cancel(ctx context.Context, system, id string) error {
 // themselves may have come from another part of the department before.
 func (w within) registered(a exchange.AuthorityInfo, err error) (exchange.AuthorityInfo, error) {
 	if err == nil {
-		err = w.service.broker.Belongs(a.ID, w.unit)
+		err = w.service.services.Consents.CheckUnit(a.ID, w.unit)
 	}
 	if err != nil {
 		return exchange.AuthorityInfo{}, err
@@ -71,13 +71,13 @@ func (w within) Register(ctx context.Context, system, key string, f exchange.Con
 	if err := w.ours("/officers", f.Officers, w.unit); err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
-	return w.registered(w.service.broker.Register(ctx, system, key, f))
+	return w.registered(w.service.services.Consents.Register(ctx, system, key, f))
 }
 
 // RegisterDuty is Register for a statutory duty.
 func (w within) RegisterDuty(ctx context.Context, system, key string, f exchange.DutyForm) (exchange.AuthorityInfo, error) {
 	f.Unit = w.unit
-	return w.registered(w.service.broker.RegisterDuty(ctx, system, key, f))
+	return w.registered(w.service.services.Consents.RegisterDuty(ctx, system, key, f))
 }
 
 // RegisterDeceased is Register for a near relative's request.
@@ -86,7 +86,7 @@ func (w within) RegisterDeceased(ctx context.Context, system, key string, f exch
 	if err := w.ours("/officers", f.Officers, w.unit); err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
-	return w.registered(w.service.broker.RegisterDeceased(ctx, system, key, f))
+	return w.registered(w.service.services.Consents.RegisterDeceased(ctx, system, key, f))
 }
 
 // departmental refuses what only the whole department does.
@@ -96,30 +96,31 @@ func departmental(what string) error {
 		Hint: "use one of the department's own systems"}
 }
 
-// Declare is not a unit's: an emergency suspends everybody's rights when it turns out unjustified.
-func (w within) Declare(context.Context, string, string, exchange.EmergencyForm) (exchange.AuthorityInfo, error) {
+// DeclareEmergency is not a unit's: an emergency suspends everybody's rights when it turns out unjustified.
+func (w within) DeclareEmergency(context.Context, string, string, exchange.EmergencyForm) (exchange.AuthorityInfo,
+	error) {
 	return exchange.AuthorityInfo{}, departmental("an emergency")
 }
 
 // Notice returns what to show a person before they consent: it names the unit.
 func (w within) Notice(ctx context.Context, system string, c exchange.Covered, template, lang string) (exchange.Notice, string, error) {
 	c.Unit = w.unit
-	return w.service.broker.Notice(ctx, system, c, template, lang)
+	return w.service.services.Consents.Notice(ctx, system, c, template, lang)
 }
 
 // ToSign returns what a subject signs to give a consent.
 func (w within) ToSign(ctx context.Context, system string, f exchange.ConsentForm) (exchange.ToSign, error) {
-	return w.service.broker.ToSign(ctx, system, f)
+	return w.service.services.Consents.ToSign(ctx, system, f)
 }
 
 // Refuse records a person's no, which binds the whole department.
 func (w within) Refuse(ctx context.Context, system string, f exchange.Refusal) (time.Time, error) {
-	return w.service.broker.Refuse(ctx, system, f)
+	return w.service.services.Consents.Refuse(ctx, system, f)
 }
 
 // Refused returns until when a person may not be asked again, by whatever part of the department.
 func (w within) Refused(ctx context.Context, system string, f exchange.Refusal) (time.Time, error) {
-	return w.service.broker.Refused(ctx, system, f)
+	return w.service.services.Consents.Refused(ctx, system, f)
 }
 
 // Reconsider ends a refusal for the whole department, on the word of an officer of the unit.
@@ -127,23 +128,23 @@ func (w within) Reconsider(ctx context.Context, system string, officer exchange.
 	if err := w.ours("/officer", []exchange.Operator{officer}, w.unit); err != nil {
 		return err
 	}
-	return w.service.broker.Reconsider(ctx, system, officer, f)
+	return w.service.services.Consents.Reconsider(ctx, system, officer, f)
 }
 
-// Authority returns the state of a record of the unit's.
-func (w within) Authority(ctx context.Context, id string) (exchange.AuthorityInfo, error) {
-	return w.registered(w.service.broker.Authority(ctx, id))
+// Status returns the state of a record of the unit's.
+func (w within) Status(ctx context.Context, id string) (exchange.AuthorityInfo, error) {
+	return w.registered(w.service.services.Consents.Status(ctx, id))
 }
 
-// Given lists a person's consents that were registered for the unit.
-func (w within) Given(ctx context.Context, system string, q exchange.GivenSearch) ([]exchange.Given, error) {
+// SearchConsents lists a person's consents that were registered for the unit.
+func (w within) SearchConsents(ctx context.Context, system string, q exchange.GivenSearch) ([]exchange.Given, error) {
 	q.Unit = w.unit
 	if q.Channel == "window" {
 		if err := w.ours("/officer", []exchange.Operator{q.Officer}, w.unit); err != nil {
 			return nil, err
 		}
 	}
-	return w.service.broker.Given(ctx, system, q)
+	return w.service.services.Consents.SearchConsents(ctx, system, q)
 }
 
 // PrintedReceipt returns what a person takes home.
@@ -151,7 +152,7 @@ func (w within) PrintedReceipt(ctx context.Context, id string) (string, error) {
 	if err := w.owns(ctx, id); err != nil {
 		return "", err
 	}
-	return w.service.broker.PrintedReceipt(ctx, id)
+	return w.service.services.Consents.PrintedReceipt(ctx, id)
 }
 
 // Narrow has a consent of the unit's cover less.
@@ -159,15 +160,15 @@ func (w within) Narrow(ctx context.Context, system, id string, from exchange.Hea
 	if err := w.heard(ctx, id, from); err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
-	return w.service.broker.Narrow(ctx, system, id, from, to)
+	return w.service.services.Consents.Narrow(ctx, system, id, from, to)
 }
 
 // owns refuses a legal basis that is not the unit's. A restored node first recovers those that it lacks.
 func (w within) owns(ctx context.Context, id string) error {
-	if err := w.service.broker.Recovery().Await(ctx, ""); err != nil {
+	if err := w.service.services.Recovery.Await(ctx, ""); err != nil {
 		return err
 	}
-	return w.service.broker.Belongs(id, w.unit)
+	return w.service.services.Consents.CheckUnit(id, w.unit)
 }
 
 // heard refuses another's record, and another unit's people as those who have heard the person.
@@ -184,12 +185,12 @@ func (w within) Withdraw(ctx context.Context, system, id string, from exchange.H
 	if err := w.heard(ctx, id, from); err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
-	return w.service.broker.Withdraw(ctx, system, id, from, reason)
+	return w.service.services.Consents.Withdraw(ctx, system, id, from, reason)
 }
 
-// TakeBack is Withdraw with the subject's signature, who may hand it in anywhere.
-func (w within) TakeBack(ctx context.Context, system, id string, s exchange.OwnSignature) (exchange.AuthorityInfo, error) {
-	return w.service.broker.TakeBack(ctx, system, id, s)
+// WithdrawSigned is Withdraw with the subject's signature, who may hand it in anywhere.
+func (w within) WithdrawSigned(ctx context.Context, system, id string, s exchange.OwnSignature) (exchange.AuthorityInfo, error) {
+	return w.service.services.Consents.WithdrawSigned(ctx, system, id, s)
 }
 
 // asked reports whether a row is of an access for which the unit's people have asked.
@@ -270,7 +271,7 @@ func (w within) DueNotices(ctx context.Context, system string, p exchange.Page) 
 
 // DeliverNotice records that the person was told.
 func (w within) DeliverNotice(ctx context.Context, system, id string, d exchange.Delivery) (exchange.OwedNotice, error) {
-	if err := w.service.broker.OwedBy(id, w.unit); err != nil {
+	if err := w.service.services.Notices.CheckUnit(id, w.unit); err != nil {
 		return exchange.OwedNotice{}, err
 	}
 	return notices{w.service}.DeliverNotice(ctx, system, id, d)
@@ -279,7 +280,7 @@ func (w within) DeliverNotice(ctx context.Context, system, id string, d exchange
 // DeferNotice withholds a notice until a date, with the word of a supervisor of the unit or of
 // the department.
 func (w within) DeferNotice(ctx context.Context, system, id string, d exchange.Deferral) (exchange.OwedNotice, error) {
-	err := w.service.broker.OwedBy(id, w.unit)
+	err := w.service.services.Notices.CheckUnit(id, w.unit)
 	if err == nil {
 		err = w.ours("/supervisor", []exchange.Operator{d.Supervisor}, "")
 	}

@@ -15,9 +15,9 @@ import (
 const reviewWithin = 5 * time.Second
 
 // Withheld is the corrected fields and refused licence rows that withhold responses, as their owner sees them.
-type Withheld struct{ Broker *broker.Broker }
+type Withheld struct{ Services broker.Services }
 
-func (w Withheld) imports() licence.Imports { return licence.ImportsOf(w.Broker.Licences()) }
+func (w Withheld) imports() licence.Imports { return licence.ImportsOf(w.Services.Licences) }
 
 // List returns them without their subjects.
 func (w Withheld) List(context.Context) ([]exchange.Withheld, error) {
@@ -29,7 +29,7 @@ func (w Withheld) List(context.Context) ([]exchange.Withheld, error) {
 }
 
 func (w Withheld) all() ([]exchange.Withheld, error) {
-	fields, err := broker.CorrectionsOf(w.Broker).Disputed()
+	fields, err := w.Services.Corrections.Disputed()
 	if err != nil {
 		return nil, err
 	}
@@ -45,7 +45,7 @@ func (w Withheld) all() ([]exchange.Withheld, error) {
 func (w Withheld) review(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, reviewWithin)
 	defer cancel()
-	if fields, err := broker.CorrectionsOf(w.Broker).Disputed(); err == nil {
+	if fields, err := w.Services.Corrections.Disputed(); err == nil {
 		_ = fields.Review(ctx)
 	}
 }
@@ -59,7 +59,7 @@ func (w Withheld) Show(ctx context.Context, sight exchange.Sight, by string) ([]
 	}
 	read := exchange.Viewing{Action: "show", Entries: len(list), Sight: sight, By: by,
 		For: map[string]string{"correction": "withheld", "licence": "refused"}}
-	if err := w.Broker.View(ctx, read, ""); err != nil {
+	if err := w.Services.Views.Record(ctx, read, ""); err != nil {
 		return nil, err
 	}
 	return list, nil
@@ -67,7 +67,7 @@ func (w Withheld) Show(ctx context.Context, sight exchange.Sight, by string) ([]
 
 // Confirm serves the field of a correction again.
 func (w Withheld) Confirm(ctx context.Context, correction string) error {
-	fields, err := broker.CorrectionsOf(w.Broker).Disputed()
+	fields, err := w.Services.Corrections.Disputed()
 	if err != nil {
 		return err
 	}

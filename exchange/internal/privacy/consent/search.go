@@ -50,10 +50,10 @@ func (m *Manager) keepGiven(id ledger.ID, r authority.Record, with ...records.Ch
 	return m.bySubject.Put(key, list[max(0, len(list)-maxGiven):], append(links, with...)...)
 }
 
-// Search lists the consents of a person that this department has registered and that can still be
+// SearchConsents lists the consents of a person that this department has registered and that can still be
 // withdrawn, the newest first. That somebody has looked for them is recorded before anything is
 // shown.
-func (m *Manager) Search(ctx context.Context, system string, q exchange.GivenSearch) ([]exchange.Given, error) {
+func (m *Manager) SearchConsents(ctx context.Context, system string, q exchange.GivenSearch) ([]exchange.Given, error) {
 	by, err := m.seeker(ctx, q)
 	if err != nil {
 		return nil, err

@@ -7,16 +7,15 @@ import (
 	"testing"
 )
 
-// A new feature gets a package, not more methods on Broker or Node. Forwarders in compat.go do not count.
+// A new feature gets a package, not more methods on Broker or Node.
 func TestLayoutMethodLimits(t *testing.T) {
 	t.Parallel()
 	files := repository(t)
-	for typ, limit := range map[string]int{"Broker": 90, "Node": 40} {
+	for typ, limit := range map[string]int{"Broker": 85, "Node": 40} {
 		method, count := regexp.MustCompile(`(?m)^func \(\w+ \*?`+typ+`\)`), 0
 		for name, text := range files {
 			dir, file := path.Split(name)
-			counts := file != "compat.go" && !strings.HasSuffix(file, "_test.go")
-			if counts && dir == "exchange/internal/"+strings.ToLower(typ)+"/" {
+			if !strings.HasSuffix(file, "_test.go") && dir == "exchange/internal/"+strings.ToLower(typ)+"/" {
 				count += len(method.FindAll(text, -1))
 			}
 		}

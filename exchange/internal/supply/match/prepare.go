@@ -173,7 +173,7 @@ func (s *Service) registerDuty(ctx context.Context, r *record, step string, q ex
 	if len(q.Params) > 0 {
 		c.Params = map[exchange.Item]exchange.Params{q.Item: q.Params}
 	}
-	duty, err := s.cfg.Exchange.RegisterDuty(ctx, r.System, r.requestKey(step),
+	duty, err := s.cfg.Duties.RegisterDuty(ctx, r.System, r.requestKey(step),
 		exchange.DutyForm{Covered: c, Statutes: r.Form.Statutes})
 	return duty.ID, err
 }

@@ -19,9 +19,13 @@ import (
 
 // Exchange conducts ordinary exchanges for a calling system.
 type Exchange interface {
-	RegisterDuty(ctx context.Context, system, key string, f exchange.DutyForm) (exchange.AuthorityInfo, error)
 	Ask(ctx context.Context, system, key string, q exchange.Question) (exchange.Answer, error)
 	Answered(ctx context.Context, system, id string) (exchange.Answer, error)
+}
+
+// Duties registers the legal basis of an exchange.
+type Duties interface {
+	RegisterDuty(ctx context.Context, system, key string, f exchange.DutyForm) (exchange.AuthorityInfo, error)
 }
 
 // Gate applies the guards of an exchange to the two files of a match.
@@ -39,6 +43,7 @@ type Config struct {
 	Party    *party.Party
 	Index    *delivery.Log
 	Exchange Exchange
+	Duties   Duties
 	Gate     Gate
 	Send     func(ctx context.Context, holder exchange.Dept, chunk []byte) ([]byte, error)
 	Recalled func(context.Context, exchange.Answer) (bool, error)

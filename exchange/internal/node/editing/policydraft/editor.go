@@ -13,8 +13,8 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/broker"
 	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/node/editing/fileedit"
 	"xinqiao/exchange/internal/node/editing/publish"
 	"xinqiao/exchange/internal/node/editing/rulefile"
@@ -29,7 +29,7 @@ import (
 // Editor implements console.Rules and console.Roster. Every field is required.
 type Editor struct {
 	Host      *host.Host
-	Broker    *broker.Broker
+	Party     *party.Party
 	Publisher *publish.Publisher
 	Query     *query.Ledger
 	Approvals *approval.Service
@@ -48,18 +48,18 @@ func (e *Editor) published(ctx context.Context) (rule.Vocabulary, map[rule.Kind]
 		signed, _, _ := rule.DecodeSigned(held.Content) // empty unless it is valid
 		files[kind] = signed.Files
 	}
-	words, err := e.Broker.Words(ctx)
+	words, err := e.Party.Words(ctx)
 	return words, files, err
 }
 
 // InForce reads the rules and restrictions from the ledger.
 func (e *Editor) InForce(ctx context.Context) (governance.RuleBook, error) {
-	words, err := e.Broker.Words(ctx)
+	words, err := e.Party.Words(ctx)
 	if err != nil {
 		return governance.RuleBook{}, err
 	}
 	book := governance.RuleBook{Words: words}
-	reader, self := e.Broker.Party().Reader, string(e.Host.Config.Department)
+	reader, self := e.Party.Reader, string(e.Host.Config.Department)
 	err = e.Host.Ledger.Read(ctx, func(v *ledger.View) error {
 		published, err := reader.Words(v)
 		// A bundle that is missing or invalid stays empty: it permits nothing.
@@ -79,7 +79,7 @@ func (e *Editor) Draft(ctx context.Context, id string, item exchange.Item, reque
 	if err != nil {
 		return d, err
 	}
-	b, err := readBook(e.Host.Config, words, e.Broker.Party().Reader.Rule)
+	b, err := readBook(e.Host.Config, words, e.Party.Reader.Rule)
 	if err != nil {
 		return d, fmt.Errorf("%w: %w", approval.ErrBroken, err)
 	}
@@ -109,7 +109,7 @@ func (e *Editor) Draft(ctx context.Context, id string, item exchange.Item, reque
 		}
 		return e.propose(ctx, approval.Edit{Kind: rule.KindRules, Rules: b.texts}, b.changes())
 	}
-	baseline, err := e.Broker.Baseline(ctx)
+	baseline, err := e.Party.Baseline(ctx)
 	if baseline != nil {
 		d.Bases = baseline.Bases
 	}

@@ -36,7 +36,7 @@ func (p *Publisher) ReviewSigned(ctx context.Context, a governance.ReviewAct,
 	if err := p.host.AppendFact(ctx, &change); err != nil {
 		return authority.Emergency{}, err
 	}
-	list, err := p.broker.Emergencies(ctx)
+	list, err := p.services.Consents.Emergencies(ctx)
 	if err != nil {
 		return authority.Emergency{}, err
 	}

@@ -65,7 +65,7 @@ func (p *Publisher) estate(ctx context.Context, m governance.StandingMember) (
 			e = governance.Estate{Version: f.Version, Serial: f.Serial, Moved: f.Time}
 		}
 		if !m.Active {
-			withdrawn = p.broker.Party().Reader.Holdings(v, m.Department).Items
+			withdrawn = p.services.Party.Reader.Holdings(v, m.Department).Items
 		}
 		return nil
 	}); err != nil || m.Active && e.Version == 0 && m.Department != p.host.Config.Department {

@@ -31,13 +31,13 @@ type Publisher struct {
 	SystemsDraft func() ([]byte, error)
 	Withdrawals  *Withdrawals
 
-	host    *host.Host
-	cluster *cluster.Cluster
-	broker  *broker.Broker
-	sources *sources.Set
-	matters *definition.Registry
-	held    heldDocuments
-	former  *formerProvisions
+	host     *host.Host
+	cluster  *cluster.Cluster
+	services broker.Services
+	sources  *sources.Set
+	matters  *definition.Registry
+	held     heldDocuments
+	former   *formerProvisions
 
 	staff      atomic.Pointer[[]authority.Ticket] // the operators whom a request may name
 	published  atomic.Bool                        // PublishInitial has succeeded
@@ -51,9 +51,10 @@ type Publisher struct {
 }
 
 // New returns a publisher for the catalogue items that s was opened with, and loads the signed roster.
-func New(h *host.Host, c *cluster.Cluster, b *broker.Broker, s *sources.Set, db *records.DB,
+func New(h *host.Host, c *cluster.Cluster, services broker.Services, s *sources.Set, db *records.DB,
 	items []exchange.CatalogueItem) *Publisher {
-	p := &Publisher{host: h, cluster: c, broker: b, sources: s, matters: definition.New(b.Party()), inForce: items}
+	p := &Publisher{host: h, cluster: c, services: services, sources: s, matters: definition.New(services.Party),
+		inForce: items}
 	p.Withdrawals = &Withdrawals{host: h,
 		table: records.NewTable[offered](db, "restore", records.Indefinite, records.Kept)}
 	p.former = &formerProvisions{host: h, cached: map[rule.Kind]provisions{},

@@ -129,7 +129,7 @@ func (p *Publisher) placeOnLedger(
 func (p *Publisher) checkBundle(
 	ctx context.Context, signed rule.Signed, terms rule.Terms, standing governance.Standing,
 ) error {
-	words, err := p.broker.Words(ctx)
+	words, err := p.services.Party.Words(ctx)
 	if err != nil {
 		return err
 	}

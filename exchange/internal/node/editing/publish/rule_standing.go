@@ -60,7 +60,7 @@ func (p *Publisher) RuleStanding(ctx context.Context) (governance.Standing, erro
 		member = v.Fact(ledger.FactMember, string(self))
 		struck = v.Struck(self)
 		now = v.Now()
-		words, _ = p.broker.Party().Reader.Words(v) // whoever needs it parses it again, and gets the error
+		words, _ = p.services.Party.Reader.Words(v) // whoever needs it parses it again, and gets the error
 		for _, kind := range append(heldKinds(), rule.KindSystems) {
 			bundles[kind] = v.Fact(factOf(kind), string(self))
 		}
@@ -123,7 +123,7 @@ func (p *Publisher) KeptRules(s governance.Standing, files map[string][]byte) ma
 		if !bytes.Equal(text, files[name]) {
 			continue
 		}
-		if r, ok := p.broker.Party().Reader.Rule(text); ok {
+		if r, ok := p.services.Party.Reader.Rule(text); ok {
 			kept[name] = r
 		}
 	}

@@ -38,7 +38,7 @@ func (p *Publisher) WatchedShares(ctx context.Context) (governance.ShareStanding
 
 // RulesOf returns a department's rules in force.
 func (p *Publisher) RulesOf(ctx context.Context, dept exchange.Dept) (rules []policy.Rule, err error) {
-	reader := p.broker.Party().Reader
+	reader := p.services.Party.Reader
 	err = p.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		words, err := reader.Words(v)
 		bundle, _ := reader.Bundle(v, v.Fact(ledger.FactRules, string(dept)), words) // a broken one permits nothing
@@ -49,11 +49,11 @@ func (p *Publisher) RulesOf(ctx context.Context, dept exchange.Dept) (rules []po
 }
 
 func (p *Publisher) shares(ctx context.Context, skip func(*ledger.Fact) bool) (s governance.ShareStanding, err error) {
-	items, err := p.broker.Catalogue(ctx)
+	items, err := p.services.Party.Catalogue(ctx)
 	if err != nil {
 		return s, err
 	}
-	base, err := p.broker.Baseline(ctx)
+	base, err := p.services.Party.Baseline(ctx)
 	if err != nil {
 		return s, err
 	}
@@ -164,7 +164,7 @@ func (p *Publisher) listed(ctx context.Context, wanted *governance.CharterGrant)
 	if wanted == nil {
 		return nil
 	}
-	items, err := p.broker.Catalogue(ctx)
+	items, err := p.services.Party.Catalogue(ctx)
 	if err != nil {
 		return err
 	}

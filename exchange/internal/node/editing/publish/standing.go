@@ -29,7 +29,7 @@ func (p *Publisher) wholeStanding(ctx context.Context) (governance.Standing, err
 		return s, err
 	}
 	s.Shares = &shares
-	if s.Emergencies, err = p.broker.Emergencies(ctx); err != nil {
+	if s.Emergencies, err = p.services.Consents.Emergencies(ctx); err != nil {
 		return s, err
 	}
 	if s.Answers, err = p.consentAnswers(ctx); err != nil {
@@ -85,7 +85,7 @@ func (p *Publisher) consentAnswers(ctx context.Context) (list []governance.Conse
 
 // LedgerCorrections lists what everybody sees.
 func (p *Publisher) LedgerCorrections(ctx context.Context) ([]exchange.Correction, error) {
-	list, err := p.broker.LedgerCorrections(ctx)
+	list, err := p.services.Corrections.OnLedger(ctx)
 	all := make([]exchange.Correction, len(list))
 	for i, c := range list {
 		all[i] = c.Correction
@@ -164,7 +164,7 @@ func (p *Publisher) catalogueReviews(ctx context.Context) (list []grounds.Listed
 	if err != nil {
 		return nil, nil, err
 	}
-	list, err = p.broker.Listed(ctx)
+	list, err = p.services.Party.Listed(ctx)
 	return list, func(l grounds.Listed) (calendar.Deadline, int) {
 		by := catalogue.Due(l.At, base.Law, days)
 		return by, days.Late(by, p.host.Clock())
@@ -206,7 +206,7 @@ func unreviewed(list []grounds.Listed, late func(grounds.Listed) bool) (depts []
 
 // workingDays returns the baseline in force, an empty one while there is none, and the calendar with its years.
 func (p *Publisher) workingDays(ctx context.Context) (*policy.Baseline, calendar.Calendar, error) {
-	base, err := p.broker.Baseline(ctx)
+	base, err := p.services.Party.Baseline(ctx)
 	if err != nil {
 		return nil, calendar.Calendar{}, err
 	}
