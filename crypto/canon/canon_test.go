@@ -161,3 +161,25 @@ func BenchmarkCanon(b *testing.B) {
 		}
 	})
 }
+
+func TestUnmarshalKnownSkipsOtherFields(t *testing.T) {
+	t.Parallel()
+	var got struct {
+		List []inner `cbor:"3,keyasint"`
+	}
+	b := canon.MustMarshal(object{Number: 7, List: []inner{{"a"}}, Opt: []byte{1}})
+	if err := canon.UnmarshalKnown(b, &got); err != nil || !cmp.Equal(got.List, []inner{{"a"}}) {
+		t.Errorf("got %+v and the error %v", got, err)
+	}
+	for name, malformed := range map[string][]byte{
+		"cut short":         b[:len(b)-1],
+		"trailing byte":     append(bytes.Clone(b), 0),
+		"wrong type":        {0xa1, 0x03, 0x01},
+		"duplicate key":     {0xa2, 0x03, 0x80, 0x03, 0x80},
+		"indefinite length": {0xbf, 0x03, 0x80, 0xff},
+	} {
+		if err := canon.UnmarshalKnown(malformed, &got); !errors.Is(err, canon.ErrMalformed) {
+			t.Errorf("%s: got the error %v, want ErrMalformed", name, err)
+		}
+	}
+}

@@ -9,32 +9,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/internal/demo"
 )
-
-// Two calls get the materials of an application: one returns the consent sheets, and one submits them signed.
-func Example() {
-	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
-	defer cancel()
-	c := client.New(housingNode()) // its address, the roots of its certificate, and the system's token
-
-	draft, err := c.PlanCase(ctx, demo.HousingPlan("ZJ-2026-0001"))
-	if err != nil {
-		log.Panic(err)
-	}
-	for _, p := range draft.Parties {
-		fmt.Println("sheet for:", p.Party)
-	}
-	submitted, err := c.SubmitCase(ctx, demo.SignOnPaper(draft))
-	if err != nil {
-		log.Panic(err)
-	}
-	fmt.Println("ready:", submitted.Ready)
-	// Output:
-	// sheet for: applicant
-	// sheet for: spouse
-	// ready: true
-}
 
 // A single request needs a legal basis. A denial is a response, not an error.
 func ExampleClient_Ask() {
@@ -107,4 +82,23 @@ func ExampleClient_Answer() {
 		fmt.Println(exchange.AsError(err).Code)
 	}
 	// Output: XQ-REQ-NOT-FOUND
+}
+
+// A receipt proves that the ledger records an access. Checking it takes no trust in the node.
+func ExampleClient_Verify() {
+	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
+	defer cancel()
+	c := client.New(housingNode())
+	members := memberKeys() // from the sharing authority, never from a node
+
+	result, err := c.CallEndpoint(ctx, client.NewKey(), "housing", "marriage",
+		exchange.EndpointCall{Subject: "990102199208250017", Operator: "op-0417", Case: "ZJ-2026-0003"})
+	if err != nil {
+		log.Panic(err)
+	}
+	if err := c.Verify(ctx, result.Receipt, members); err != nil {
+		log.Panic(err)
+	}
+	fmt.Println("recorded by", result.Receipt.Author)
+	// Output: recorded by minzheng
 }

@@ -91,9 +91,6 @@ func useTLS13(t testing.TB, n *demo.Network) {
 	}
 }
 
-// CountStart notes in the test's output that it starts a cluster.
-func CountStart(t testing.TB) { t.Attr("cluster", "start") }
-
 // A Cluster runs nodes in the test's process. Only the test's own goroutine may start and stop them.
 type Cluster struct {
 	*demo.Network
