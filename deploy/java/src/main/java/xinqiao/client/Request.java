@@ -49,7 +49,7 @@ final class Request {
         }
     }
 
-    /** Hashes a key that the API does not allow, such as one with a Chinese case number, as the Go client does. */
+    /** Hashes a key that the API does not allow, such as one with a Chinese case number, as the Go library does. */
     private static String headerKey(String key) {
         if (key.trim().matches("[A-Za-z0-9._:-]{0,7}")) {
             throw new IllegalArgumentException("an idempotency key has at least 8 characters");
