@@ -4,6 +4,9 @@
 // under a profile far narrower than X.509. A certificate is withdrawn by a ledger
 // entry that names its fingerprint; a CA's revocation list beside it only narrows
 // whom a channel admits.
+//
+// The names that the Go library's signatures and examples use are stable: [DecodePEM] and [Inspect], with the types in
+// their signatures. The others can change in any release.
 package cert
 
 import (

@@ -6,6 +6,9 @@
 // trap of either is closed here and has a test named after it; DESIGN.md lists
 // them. crypto/cert and crypto/channel open the same door for the customer's
 // X.509 and GM TLS.
+//
+// The names that the Go library's signatures and examples use are stable: [Engine], [Emmansun], [PublicKey],
+// [PrivateKey] and [ParsePrivatePEM], with the types in their signatures. The others can change in any release.
 package gm
 
 import (

@@ -4,6 +4,9 @@
 // covered is fixed, so that a signer has nothing to choose and a verifier
 // nothing to guess. What is not in the profile is refused, although RFC 9421
 // has it. DESIGN.md has the profile and the reasons.
+//
+// The names that the Go library's signatures and examples use are stable: [Key] and [NewKey]. The others can change in
+// any release.
 package httpsig
 
 import (

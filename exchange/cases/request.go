@@ -1,4 +1,6 @@
-// Package cases declares the requests and reports of once-only cases (办件), as the API and its Go client use them.
+// Package cases declares the requests and reports of once-only cases (办件), as the API and the Go library use them.
+//
+// The package is stable: the changelog announces every change that can break a caller.
 package cases
 
 import (

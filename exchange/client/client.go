@@ -1,5 +1,5 @@
-// Package client is the Go SDK of the exchange API: a department system's way
-// to its own node.
+// Package client is the Go library, with which a department's system calls its own node. Start with
+// [Client.CallEndpoint].
 //
 // Every method returns the nouns of package exchange. What the node refuses
 // comes back as *exchange.Error with the kind, code, pointer and reasons of its
@@ -9,6 +9,8 @@
 // is idempotent and the others carry a key. So a call goes on, with the same
 // key, for as long as the node says that it may succeed later and the caller's
 // context lasts. Give each context a deadline.
+//
+// The package is stable: the changelog announces every change that can break a caller.
 package client
 
 import (

@@ -1,4 +1,6 @@
-// Package matches declares the requests and reports of matches (数据比对), as the API and its Go client use them.
+// Package matches declares the requests and reports of matches (数据比对), as the API and the Go library use them.
+//
+// The package is stable: the changelog announces every change that can break a caller.
 package matches
 
 import (

@@ -1,5 +1,7 @@
 // Package matter describes a service matter (政务服务事项): who applies, which materials it needs and where they come
 // from, its form, and the departments that decide it. It has no clock and does no I/O.
+//
+// The package is stable: the changelog announces every change that can break a caller.
 package matter
 
 import (
