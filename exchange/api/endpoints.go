@@ -21,3 +21,7 @@ const (
 	AuthorityHeader = "Xinqiao-Authority"
 	ErrorHeader     = "Xinqiao-Error-Code"
 )
+
+// PlainCall is the value of the header Prefer (RFC 7240) with which a caller says that its body is plain JSON. An
+// endpoint with a request template then refuses the call, because it would ignore the values that the template lacks.
+const PlainCall = "handling=strict"

@@ -105,6 +105,10 @@ paths:
           in: header
           description: Optional. Without it, each retry is another access, which the ledger records.
           schema: {type: string}
+        - name: Prefer
+          in: header
+          description: With `handling=strict`, an endpoint that has a request template refuses the call.
+          schema: {type: string}
         - {name: Xinqiao-Operator, in: header, description: 'If the body lacks it.', schema: {type: string}}
         - {name: Xinqiao-Case, in: header, description: 'If the body lacks it.', schema: {type: string}}
         - {name: Xinqiao-Authority, in: header, description: 'The id of a consent.', schema: {type: string}}

@@ -18,13 +18,13 @@ import (
 //
 // key is as with Ask. If it is empty, the client makes one, so that its own retries are not further accesses.
 //
-// The endpoint must have no templates. A response that a template wrote is an error of kind Unsupported, although the
-// ledger may have recorded the access.
+// The endpoint must have no templates. Otherwise the error has the kind Unsupported, and the ledger may have recorded
+// the access.
 func (c *Client) CallEndpoint(ctx context.Context, key, system, endpoint string,
 	values exchange.EndpointCall) (exchange.EndpointResult, error) {
 	path := "/api/v1/endpoints/" + url.PathEscape(system) + "/" + url.PathEscape(endpoint)
 	got, err := c.do(ctx, call{method: http.MethodPost, path: path, key: cmp.Or(key, NewKey()), body: values,
-		accept: "application/json, application/problem+json", media: anyMedia, writes: true, pends: true})
+		plain: true, media: anyMedia, writes: true, pends: true})
 	var result exchange.EndpointResult
 	if err == nil {
 		result, err = toEndpointResult(got)

@@ -60,7 +60,12 @@ func housingEndpoints() []exchange.Endpoint {
 	similar.NoRecord = `{"id": "{exchange.id}", "outcome": "allowed", "record": {"hyzk": "未婚"},
 		"receipt": {"index": 0}}`
 
-	return []exchange.Endpoint{marriage, history, consent, xml, old, similar}
+	// It can read a plain call, but would not check its subjectName.
+	partial := marriage
+	partial.Name = "partial"
+	partial.Request = `{"subject": "{subject}", "operator": "{operator}", "case": "{case}"}`
+
+	return []exchange.Endpoint{marriage, history, consent, xml, old, similar, partial}
 }
 
 // callAbout returns the values of a call in a new case.
@@ -185,6 +190,7 @@ func TestEndpointWithTemplatesIsAnError(t *testing.T) {
 		{"allowed", "xml", callAbout(demo.Wife()), exchange.Allowed},
 		{"denied", "xml", deniedCall(), exchange.Refused},
 		{"request does not fit", "old", callAbout(demo.Wife()), exchange.Undecided},
+		{"request fits in part", "partial", callAbout(demo.Wife()), exchange.Undecided},
 		{"like a result", "similar", callAbout(demo.Unmarried()), exchange.NoRecord},
 	} {
 		t.Run(test.name, func(t *testing.T) {

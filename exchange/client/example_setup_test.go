@@ -238,7 +238,7 @@ func shareRegisterOfDeaths() {
 	restrictions := filepath.Join(c.Config(examples, demodata.Zhujian).Rules, "restrictions.yaml")
 	writeFile(restrictions, fmt.Appendf(must(os.ReadFile(restrictions)), "rolls: [%s]\n", deathsMatch))
 	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
-		publisher := c.Nodes[dept].Publisher()
+		publisher := c.Nodes[dept].Components().Publisher
 		check(c.Site(dept).SignRules(must(publisher.RuleStanding(examples.Context())), c.Now()))
 		must(publisher.Publish(examples.Context()))
 	}
@@ -250,7 +250,7 @@ func grantToHousing(item exchange.Item, view string) {
 	c := exampleCluster()
 	share := func(dept exchange.Dept, act governance.ShareAct) (request string) {
 		defer c.Sync(examples)
-		return must(c.Nodes[dept].Publisher().Share(examples.Context(), act)).ID
+		return must(c.Nodes[dept].Components().Publisher.Share(examples.Context(), act)).ID
 	}
 	wanted := &governance.CharterGrant{Provider: demodata.Minzheng, Requester: demodata.Zhujian, Item: item,
 		Views: []string{view}, Purposes: []exchange.Purpose{demodata.StoryPurpose}, Scenario: "公租房资格复核",

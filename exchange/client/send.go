@@ -37,9 +37,9 @@ type call struct {
 	body         any
 	piece        []byte // sent as it is, in place of body
 	pieceType    string // its Content-Type; empty means application/octet-stream
-	accept       string // the Accept header, if the route needs one
 	media        string // of a successful response; empty means JSON
 	limit        int64  // of a successful response; 0 means maxJSON
+	plain        bool   // the route is an endpoint, which must read and write plain JSON
 	writes       bool   // a call that broke off may have had its effect
 	pends        bool   // 202 means that the node does not know the end yet
 }
@@ -121,8 +121,9 @@ func (c *Client) send(ctx context.Context, base string, in call, raw []byte) att
 			Msg: "cannot build the request", Err: err}}
 	}
 	req.Header.Set("Accept-Language", c.lang)
-	if in.accept != "" {
-		req.Header.Set("Accept", in.accept)
+	if in.plain {
+		req.Header.Set("Accept", "application/json, application/problem+json")
+		req.Header.Add("Prefer", api.PlainCall)
 	}
 	if in.body != nil {
 		req.Header.Set("Content-Type", "application/json")
@@ -134,7 +135,7 @@ func (c *Client) send(ctx context.Context, base string, in call, raw []byte) att
 		req.Header.Set("Idempotency-Key", headerKey(in.key))
 	}
 	if c.later {
-		req.Header.Set("Prefer", "respond-async")
+		req.Header.Add("Prefer", "respond-async")
 	}
 	if refused := c.credentials(req, raw); refused != nil {
 		return attempt{err: refused}

@@ -168,6 +168,10 @@ func (s *server) readCallBody(w http.ResponseWriter, r *http.Request, v *visit) 
 		}
 		return v.call.ReadPlain(plain)
 	}
+	if slices.Contains(r.Header.Values("Prefer"), api.PlainCall) {
+		return &exchange.Error{Kind: exchange.Unsupported, Code: exchange.CodeContentType,
+			Msg: "the endpoint has templates, and does not read plain JSON"}
+	}
 	if r.Header.Get("Content-Encoding") != "" {
 		return &exchange.Error{Kind: exchange.Unsupported, Code: exchange.CodeContentType,
 			Msg: "the body must not have a content encoding"}
