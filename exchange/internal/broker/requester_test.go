@@ -69,12 +69,6 @@ func codesIn(reasons []exchange.Reason) (codes []exchange.Code) {
 func TestDishonestRequester(t *testing.T) {
 	t.Parallel()
 	c := newCast(t)
-	manyViews := func(n int) (views []exchange.View) {
-		for i := range n {
-			views = append(views, value(exchange.Field(fmt.Sprintf("f%d", i))))
-		}
-		return views
-	}
 	for _, test := range []struct {
 		name   string
 		do     func(w *world, r *grounds.Request)
@@ -368,4 +362,11 @@ func TestNotFoundedYet(t *testing.T) {
 			t.Errorf("a question: %v", err)
 		}
 	})
+}
+
+func manyViews(n int) (views []exchange.View) {
+	for i := range n {
+		views = append(views, value(exchange.Field(fmt.Sprintf("f%d", i))))
+	}
+	return views
 }

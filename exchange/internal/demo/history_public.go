@@ -56,7 +56,7 @@ func (h *history) planShares() {
 }
 
 func (h *history) answerShare(ctx context.Context, share pastShare) error {
-	request, err := h.nodes[share.requester].Publisher().Share(ctx, governance.ShareAct{Kind: "request",
+	request, err := h.nodes[share.requester].Components().Publisher.Share(ctx, governance.ShareAct{Kind: "request",
 		Document: "虚构函1号",
 		Wanted: &governance.CharterGrant{Provider: share.provider, Requester: share.requester, Item: share.item,
 			Views: []string{share.view}, Purposes: []exchange.Purpose{share.purpose}, Scenario: share.scenario,
@@ -73,7 +73,7 @@ func (h *history) answerShare(ctx context.Context, share pastShare) error {
 			return err
 		}
 		step.Request = request.ID
-		if _, err := h.nodes[share.provider].Publisher().Share(ctx, step); err != nil {
+		if _, err := h.nodes[share.provider].Components().Publisher.Share(ctx, step); err != nil {
 			return err
 		}
 	}

@@ -34,7 +34,7 @@ func activations(t *testing.T, n *network) {
 		if err := os.WriteFile(cfg.Catalogue, b, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		return here.Publisher().PublishCatalogue(soon(t))
+		return here.Components().Publisher.PublishCatalogue(soon(t))
 	}
 	extra := items[0]
 	extra.Item = "civil/mediation-file"
@@ -92,7 +92,7 @@ func activations(t *testing.T, n *network) {
 	if err := n.Site(demodata.Minzheng).SignRules(standing, nodetest.Now()); err != nil {
 		t.Fatal(err)
 	}
-	list, err := here.Publisher().Publish(soon(t))
+	list, err := here.Components().Publisher.Publish(soon(t))
 	if err != nil || len(list) != 2 || !list[0].Changed || !list[1].Changed {
 		t.Errorf("rules and restrictions: %+v, %v", list, err)
 	}

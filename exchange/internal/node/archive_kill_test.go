@@ -108,7 +108,7 @@ func (a answers) Hashes(_ context.Context, from, to uint64, w io.Writer) error {
 func (n *network) recorded(t *testing.T) (dir string, sizes []int) {
 	t.Helper()
 	dir = t.TempDir()
-	from := n.Nodes[demodata.Minzheng].Query().Archived()
+	from := n.Nodes[demodata.Minzheng].Components().Query.Archived()
 	save := func(name string, write func(io.Writer) error) {
 		var b bytes.Buffer
 		if err := errors.Join(write(&b), os.WriteFile(filepath.Join(dir, name), b.Bytes(), 0o600)); err != nil {

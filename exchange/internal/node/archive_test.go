@@ -52,7 +52,7 @@ func TestArchive(t *testing.T) {
 	if _, _, err := n.Clients[demodata.Gongan].Search(soon(t), exchange.LedgerQuery{Case: "ZJ-ARCHIVE"}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.Nodes[demodata.Minzheng].Query().Archived().Standing(t.Context()); err != nil { // waits for a checkpoint
+	if _, err := n.Nodes[demodata.Minzheng].Components().Query.Archived().Standing(t.Context()); err != nil { // waits for a checkpoint
 		t.Fatal(err)
 	}
 	earlier, sizes := n.recorded(t)
@@ -60,16 +60,16 @@ func TestArchive(t *testing.T) {
 		n.seal(t, dept)
 	}
 	later := nodetest.Now().AddDate(4, 0, 0)
-	if done, err := n.Nodes[demodata.Gongan].Query().Prune(t.Context(), later); !errors.Is(err, ledger.ErrArchived) || len(done) > 0 {
+	if done, err := n.Nodes[demodata.Gongan].Components().Query.Prune(t.Context(), later); !errors.Is(err, ledger.ErrArchived) || len(done) > 0 {
 		t.Fatalf("pruned without an archive: %v, %v", done, err)
 	}
 	n.brokenOff(t, dir)
 	n.killed(t, earlier, sizes[0])
-	w, err := archive.Write(t.Context(), dir, n.Nodes[demodata.Minzheng].Query().Archived())
+	w, err := archive.Write(t.Context(), dir, n.Nodes[demodata.Minzheng].Components().Query.Archived())
 	if err != nil || w.Size < 256 {
 		t.Fatalf("%+v, %v", w, err)
 	}
-	if again, err := archive.Write(t.Context(), dir, n.Nodes[demodata.Gongan].Query().Archived()); err != nil || len(again.Shards) > 0 && again.Shards[0].Number == 0 {
+	if again, err := archive.Write(t.Context(), dir, n.Nodes[demodata.Gongan].Components().Query.Archived()); err != nil || len(again.Shards) > 0 && again.Shards[0].Number == 0 {
 		t.Fatalf("by another node: %+v, %v", again, err)
 	}
 	r, err := archive.Verify(t.Context(), dir, n.trusts(t), nil)
@@ -79,12 +79,13 @@ func TestArchive(t *testing.T) {
 	n.sameShard(t, dir)
 	n.nothingArchived(t, dir)
 	n.damagedArchive(t, dir)
-	if done, err := n.Nodes[demodata.Gongan].Query().Prune(t.Context(), nodetest.Now()); err != nil || len(done) > 0 {
+	if done, err := n.Nodes[demodata.Gongan].Components().Query.Prune(t.Context(), nodetest.Now()); err != nil ||
+		len(done) > 0 {
 		t.Fatalf("what has to be kept is let go: %+v, %v", done, err)
 	}
 	all := len(n.rows(t, demodata.Gongan, func(r exchange.LedgerRow) bool { return r.Index < 256 }))
 	for _, dept := range n.Running() {
-		done, err := n.Nodes[dept].Query().Prune(t.Context(), later)
+		done, err := n.Nodes[dept].Components().Query.Prune(t.Context(), later)
 		if err != nil || len(done) == 0 || done[0].Kept >= 256 {
 			t.Fatalf("%s: %+v, %v", dept, done, err)
 		}
@@ -147,7 +148,7 @@ func (n *network) joinLate(t *testing.T, later time.Time, all int) {
 	t.Helper()
 	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} { // parties of the access that was erased
 		wait.Until(t, string(dept)+" lets go of it", func() bool {
-			done, err := n.Nodes[dept].Query().Prune(t.Context(), later)
+			done, err := n.Nodes[dept].Components().Query.Prune(t.Context(), later)
 			return err == nil && slices.ContainsFunc(done, func(p admin.Pruned) bool { return p.Number == 0 })
 		})
 	}
@@ -345,7 +346,7 @@ func (n *network) brokenOff(t *testing.T, dir string) {
 	t.Helper()
 	for limit, ended := 1000, true; ended; limit *= 3 {
 		left := limit
-		_, err := archive.Write(t.Context(), dir, ending{n.Nodes[demodata.Minzheng].Query().Archived(), &left, func() error { return errEnded }})
+		_, err := archive.Write(t.Context(), dir, ending{n.Nodes[demodata.Minzheng].Components().Query.Archived(), &left, func() error { return errEnded }})
 		if ended = err != nil; ended && !errors.Is(err, errEnded) {
 			t.Fatalf("ended after %d bytes: %v", limit, err)
 		}
@@ -374,8 +375,9 @@ func (n *network) sameShard(t *testing.T, dir string) {
 	}
 	for _, dept := range n.Running() {
 		var got bytes.Buffer
-		if err := n.Nodes[dept].Query().Archived().Shard(t.Context(), 0, &got); err != nil || !bytes.Equal(got.Bytes(),
-			want) {
+		if err := n.Nodes[dept].Components().Query.Archived().Shard(t.Context(), 0, &got); err != nil ||
+			!bytes.Equal(got.Bytes(),
+				want) {
 			t.Errorf("%s has another shard: %v", dept, err)
 		}
 	}
@@ -407,7 +409,7 @@ func (n *network) damagedArchive(t *testing.T, dir string) {
 			t.Fatal(err)
 		}
 	}
-	if _, err := archive.Write(t.Context(), dir, n.Nodes[demodata.Gongan].Query().Archived()); err != nil {
+	if _, err := archive.Write(t.Context(), dir, n.Nodes[demodata.Gongan].Components().Query.Archived()); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := archive.Verify(t.Context(), dir, n.trusts(t), nil); err != nil {

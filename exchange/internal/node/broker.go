@@ -60,7 +60,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 	n.broker, n.services = assemble.NewBroker(h, assemble.BrokerConfig{
 		Config: broker.Config{Party: p, Source: n.sources, Vault: n.sources, Peer: h.Peers, Stopping: ctx.Done(),
 			Observe: n.metrics.ObserveExchange, ObserveAsk: peers.Asked, ObserveAnswer: peers.Answered,
-			Limits: &h.Limits, MayAsk: n.mayAsk, BodyOpened: n.detailOpened,
+			Limits: &h.Limits, MayAsk: n.mayAsk, BodyOpened: detailIndexer{n}.opened,
 			BodyErased: func(author exchange.Dept, entry ledger.ID) { n.query.DetailDeleted(author, entry) }},
 		Stage: stage, Notices: notices, PersonRevoked: n.restored.checkPerson,
 		Answers: func(s exchange.Subject, item exchange.Item, upTo ledger.ID) ([]ledger.ID, error) {
@@ -79,8 +79,11 @@ func (n *Node) openBroker(ctx context.Context) error {
 	return nil
 }
 
-// detailOpened indexes the detail of an access, and screens it for misuse.
-func (n *Node) detailOpened(author exchange.Dept, entry ledger.ID, d broker.Detail) {
+// detailIndexer indexes the detail of an access, and screens it for misuse.
+type detailIndexer struct{ node *Node }
+
+func (x detailIndexer) opened(author exchange.Dept, entry ledger.ID, d broker.Detail) {
+	n := x.node
 	noCase := author != n.host.Config.Department && n.domains.casework.Cases.Unknown(d.Case) &&
 		!ownrequest.Is(d.Case, d.Request)
 	n.query.DetailOpened(author, entry, d, noCase, func() {

@@ -81,10 +81,10 @@ func corrections(t *testing.T, n *network) {
 		return c.Others == 1 && c.Untold == 0
 	})
 	wait.Until(t, "it reaches a department without a part in it", func() bool {
-		all, _ := n.Nodes[demodata.Gongan].Service().Corrections(soon(t))
+		all, _ := n.Nodes[demodata.Gongan].Components().Service.Corrections(soon(t))
 		return len(all) > 0 && all[0].State == exchange.CorrectionDone
 	})
-	all, err := n.Nodes[demodata.Gongan].Service().Corrections(soon(t))
+	all, err := n.Nodes[demodata.Gongan].Components().Service.Corrections(soon(t))
 	if err != nil || len(all) != 1 || all[0].State != exchange.CorrectionDone || all[0].Access != 0 || all[0].Field != "" {
 		t.Errorf("a department without a part in it sees %+v, %v", all, err)
 	}

@@ -46,9 +46,9 @@ func (r reorganisation) courtOrder(t *testing.T) {
 	file := filepath.Join(r.NodeDir(demodata.Gongan), "rules", "household-for-retirement.yaml")
 	rule := strings.Replace(string(got(os.ReadFile(file))(t)), "basis: [consent", "basis: [consent, legal_claim", 1)
 	check(t, os.WriteFile(file, []byte(rule), 0o600))
-	check(t, r.Site(demodata.Gongan).SignRules(got(r.Nodes[demodata.Gongan].Publisher().RuleStanding(t.Context()))(t),
+	check(t, r.Site(demodata.Gongan).SignRules(got(r.Nodes[demodata.Gongan].Components().Publisher.RuleStanding(t.Context()))(t),
 		r.Now()))
-	got(r.Nodes[demodata.Gongan].Publisher().Publish(t.Context()))(t)
+	got(r.Nodes[demodata.Gongan].Components().Publisher.Publish(t.Context()))(t)
 
 	form.Signatures = r.signByOfficers(t, got(court.CourtOrderToSign(t.Context(), form))(t))
 	order := got(court.RegisterCourtOrder(t.Context(), client.NewKey(), form))(t)

@@ -54,14 +54,16 @@ func disclosesWhatItCan(t *testing.T, n *network) {
 			t.Error(err)
 		}
 	})
-	if _, err := n.Nodes[demodata.Renshe].Query().Disclose(soon(t), admin.Principal{}, began, &first); err != nil {
+	if _, err := n.Nodes[demodata.Renshe].Components().Query.Disclose(soon(t), admin.Principal{}, began,
+		&first); err != nil {
 		t.Fatal(err)
 	}
 	var during bytes.Buffer
-	if _, err := n.Nodes[demodata.Shuiwu].Query().Disclose(soon(t), admin.Principal{}, began, writer(func(b []byte) (int, error) { erase(); return during.Write(b) })); err != nil {
+	if _, err := n.Nodes[demodata.Shuiwu].Components().Query.Disclose(soon(t), admin.Principal{}, began, writer(func(b []byte) (int, error) { erase(); return during.Write(b) })); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.Nodes[demodata.Gongan].Query().Disclose(soon(t), admin.Principal{}, began, &second); err != nil {
+	if _, err := n.Nodes[demodata.Gongan].Components().Query.Disclose(soon(t), admin.Principal{}, began,
+		&second); err != nil {
 		t.Fatal(err)
 	}
 	judged := func(files ...[]byte) (audit.Report, []uint64) {

@@ -21,7 +21,7 @@ type domains struct {
 
 // openDomains wires the domains in the order of their dependencies.
 func (n *Node) openDomains() (err error) {
-	d, base := &n.domains, n.base()
+	d, base := &n.domains, n.Components()
 	if d.core, err = assemble.NewCore(base); err != nil {
 		return err
 	}
@@ -55,7 +55,8 @@ func (n *Node) openDomains() (err error) {
 	return err
 }
 
-func (n *Node) base() assemble.Base {
+// Components returns the running node's parts. The demo and tests use them instead of the admin socket.
+func (n *Node) Components() assemble.Base {
 	return assemble.Base{Host: n.host, Cluster: n.cluster, Broker: n.broker, Services: n.services, Query: n.query,
 		Publisher: n.publisher, Service: n.service}
 }

@@ -57,7 +57,7 @@ func erasedForGood(t *testing.T, n *network) {
 	if err != nil || len(refused) != 1 || refused[0].Result != "refused" || refused[0].Slot != "rights" {
 		t.Errorf("a third party's erasure: %+v, %v", refused, err)
 	}
-	if _, err := n.Nodes[demodata.Shuiwu].Query().Erase(t.Context(),
+	if _, err := n.Nodes[demodata.Shuiwu].Components().Query.Erase(t.Context(),
 		admin.EraseRequest{Entry: answer.Receipt.Entry, Reason: ledger.EraseRetention}); err == nil {
 		t.Error("a detail of today is past its time of retention")
 	}

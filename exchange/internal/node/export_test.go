@@ -21,7 +21,7 @@ func exportsRanges(t *testing.T, n *network) {
 	export := func(dept exchange.Dept, r verify.Range, details bool) *verify.Stretch {
 		t.Helper()
 		var b bytes.Buffer
-		x, err := n.Nodes[dept].Query().Export(soon(t), admin.Principal{}, r, details, &b)
+		x, err := n.Nodes[dept].Components().Query.Export(soon(t), admin.Principal{}, r, details, &b)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -46,7 +46,7 @@ func exportsRanges(t *testing.T, n *network) {
 	if s := export(demodata.Minzheng, verify.Range{First: at}, false); s.Details != 0 {
 		t.Errorf("without details: %+v", s)
 	}
-	if _, err := n.Nodes[demodata.Minzheng].Query().Export(t.Context(), admin.Principal{}, verify.Range{First: 1 << 40}, false, &bytes.Buffer{}); !exchange.Is(err, exchange.NotFound) {
+	if _, err := n.Nodes[demodata.Minzheng].Components().Query.Export(t.Context(), admin.Principal{}, verify.Range{First: 1 << 40}, false, &bytes.Buffer{}); !exchange.Is(err, exchange.NotFound) {
 		t.Errorf("entries that are not there: %v", err)
 	}
 }

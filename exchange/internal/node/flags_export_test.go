@@ -32,7 +32,7 @@ func RepeatDetection(t testing.TB, n *Node, first uint64) func() *detect.Detecto
 	disk, err := store.Open(filepath.Join(t.TempDir(), "flags.db"), store.Options{})
 	check(err)
 	t.Cleanup(func() { check(disk.Close()) })
-	cfg, err := assemble.DetectorConfig(n.base(), local.NewDB(host.NewRecords(disk, disk.Update), n.host.ID.Keys),
+	cfg, err := assemble.DetectorConfig(n.Components(), local.NewDB(host.NewRecords(disk, disk.Update), n.host.ID.Keys),
 		n.domains.oversight.Staff, n.domains.casework)
 	check(err)
 	cfg.Ledger = fromStart{cfg.Ledger}

@@ -54,7 +54,7 @@ func (f *flowBack) mentioned(t *testing.T) {
 			t.Errorf("%s: %+v, want children in 2 of 5 rows", dept, reasons)
 		}
 		var disclosure bytes.Buffer
-		got(f.Nodes[dept].Query().Disclose(soon(t), admin.Principal{}, began, &disclosure))(t)
+		got(f.Nodes[dept].Components().Query.Disclose(soon(t), admin.Principal{}, began, &disclosure))(t)
 		audit := query.NewAudit(n.trusts(t), gm.Emmansun(), n.opener(t))
 		check(t, audit.Add(&disclosure))
 		for subject, want := range map[string]int{spouse.ID: 1, child.ID: 1, recipient(50_001).ID: 0} {

@@ -166,8 +166,8 @@ func (m *matching) share(t *testing.T) {
 }
 
 func (m *matching) publish(t *testing.T, dept exchange.Dept) {
-	check(t, m.Site(dept).SignRules(got(m.Nodes[dept].Publisher().RuleStanding(t.Context()))(t), m.Now()))
-	got(m.Nodes[dept].Publisher().Publish(t.Context()))(t)
+	check(t, m.Site(dept).SignRules(got(m.Nodes[dept].Components().Publisher.RuleStanding(t.Context()))(t), m.Now()))
+	got(m.Nodes[dept].Components().Publisher.Publish(t.Context()))(t)
 }
 
 func (m *matching) api() *client.Client { return m.Clients[demodata.Zhujian] }

@@ -90,7 +90,8 @@ func (m *matching) visible(t *testing.T) {
 	n.awaitRule(t, demodata.Minzheng, misuse.WatchListed, m.first.Admission.Index)
 	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
 		var disclosure bytes.Buffer
-		got(m.Nodes[dept].Query().Disclose(soon(t), admin.Principal{}, nodetest.Now().Add(-time.Hour), &disclosure))(t)
+		got(m.Nodes[dept].Components().Query.Disclose(soon(t), admin.Principal{}, nodetest.Now().Add(-time.Hour),
+			&disclosure))(t)
 		audit := query.NewAudit(n.trusts(t), gm.Emmansun(), n.opener(t))
 		check(t, audit.Add(&disclosure))
 		for who, want := range map[int]int{2: 2, 3: 1, 10: 0} {

@@ -67,7 +67,7 @@ func notices(t *testing.T, n *network) {
 	})
 	var all []byte
 	for cursor, first := "", true; first || cursor != ""; first = false {
-		page, err := n.Nodes[demodata.Zhujian].Service().Notices(soon(t), cursor)
+		page, err := n.Nodes[demodata.Zhujian].Components().Service.Notices(soon(t), cursor)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -31,7 +31,7 @@ func olderCatalogue(t *testing.T, n *network) {
 	}
 	publish := func(extra ...exchange.CatalogueItem) error {
 		write(extra...)
-		_, err := n.Nodes[dept].Publisher().PublishCatalogue(soon(t))
+		_, err := n.Nodes[dept].Components().Publisher.PublishCatalogue(soon(t))
 		return err
 	}
 	entry := func(version uint32, title, unit string) exchange.CatalogueItem {
@@ -106,7 +106,7 @@ func olderSignedFiles(t *testing.T, n *network) {
 	cfg, site := n.Config(t, dept), n.Site(dept)
 	path := filepath.Join(cfg.Rules, "civil-marriage-record.yaml")
 	original := string(mustRead(t, path))
-	standing := func() governance.Standing { return got(n.Nodes[dept].Publisher().RuleStanding(soon(t)))(t) }
+	standing := func() governance.Standing { return got(n.Nodes[dept].Components().Publisher.RuleStanding(soon(t)))(t) }
 	withRetention := func(period string) string { return strings.Replace(original, "P30D", period, 1) }
 	withOperators := func(ids ...exchange.Operator) host.Config {
 		c := cfg
@@ -119,8 +119,8 @@ func olderSignedFiles(t *testing.T, n *network) {
 	publish := func(text string, c host.Config) {
 		check(t, os.WriteFile(path, []byte(text), 0o600))
 		check(t, errors.Join(site.SignRules(standing(), n.Now()), site.SignRoster(c.Operators, standing(), n.Now())))
-		got(n.Nodes[dept].Publisher().Publish(soon(t)))(t)
-		got(n.Nodes[dept].Publisher().PublishRoster(soon(t)))(t)
+		got(n.Nodes[dept].Components().Publisher.Publish(soon(t)))(t)
+		got(n.Nodes[dept].Components().Publisher.PublishRoster(soon(t)))(t)
 	}
 	publish(withRetention("P29D"), withOperators("leaver"))
 	older := t.TempDir()
@@ -167,8 +167,8 @@ func olderSignedFiles(t *testing.T, n *network) {
 		check(t, site.SignRules(stopped, n.Now()))
 		check(t, site.SignRoster(withOperators("leaver", id).Operators, stopped, n.Now()))
 	}
-	_, errRules := n.Nodes[dept].Publisher().Publish(soon(t))
-	_, errRoster := n.Nodes[dept].Publisher().PublishRoster(soon(t))
+	_, errRules := n.Nodes[dept].Components().Publisher.Publish(soon(t))
+	_, errRoster := n.Nodes[dept].Components().Publisher.PublishRoster(soon(t))
 	if !errors.Is(errRules, governance.ErrForked) || !errors.Is(errRoster, governance.ErrForked) {
 		t.Errorf("publishing the rules gives %v, and the roster %v", errRules, errRoster)
 	}

@@ -29,7 +29,7 @@ func pastDecisions(t *testing.T, n *network) {
 			t.Fatal(err)
 		}
 		for first := true; first || req.Cursor != ""; first = false {
-			page, err := n.Nodes[dept].Query().Replay(soon(t), req)
+			page, err := n.Nodes[dept].Components().Query.Replay(soon(t), req)
 			if err != nil {
 				t.Fatalf("%s: %v", dept, err)
 			}
@@ -102,11 +102,11 @@ func pastDecisions(t *testing.T, n *network) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.Nodes[demodata.Zhujian].Query().Replay(soon(t), req); err == nil {
+	if _, err := n.Nodes[demodata.Zhujian].Components().Query.Replay(soon(t), req); err == nil {
 		t.Error("a department replays another's rules")
 	}
 	req.From = nodetest.Now().Add(time.Hour)
-	if r, err := n.Nodes[demodata.Minzheng].Query().Replay(soon(t), req); err != nil || r.Decisions > 0 {
+	if r, err := n.Nodes[demodata.Minzheng].Components().Query.Replay(soon(t), req); err != nil || r.Decisions > 0 {
 		t.Errorf("the future: %+v, %v", r, err)
 	}
 }

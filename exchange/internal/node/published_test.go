@@ -38,7 +38,7 @@ func publishedAndRead(t *testing.T, n *network) {
 		}
 	}
 	began := time.Now()
-	if _, err := here.Publisher().PublishCatalogue(soon(t)); err != nil {
+	if _, err := here.Components().Publisher.PublishCatalogue(soon(t)); err != nil {
 		t.Fatal(err)
 	}
 	for _, dept := range n.All() {
@@ -48,14 +48,14 @@ func publishedAndRead(t *testing.T, n *network) {
 		}
 	}
 	t.Logf("found at every node after %v", time.Since(began))
-	standing, err := here.Publisher().RuleStanding(soon(t))
+	standing, err := here.Components().Publisher.RuleStanding(soon(t))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := n.Site(demodata.Renshe).SignRules(standing, nodetest.Now()); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := here.Publisher().Publish(soon(t)); err != nil {
+	if _, err := here.Components().Publisher.Publish(soon(t)); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := n.Clients[demodata.Renshe].IssueLicence(soon(t), exchange.LicenceForm{Item: name, Subject: demo.Elder(), Type: fresh.Provider + "001", Serial: "2026000001", Fields: []exchange.LicenceField{
@@ -87,13 +87,13 @@ func (n *network) share(t testing.TB, q exchange.Question) {
 	for _, v := range q.Views {
 		wanted.Views = append(wanted.Views, string(v.Field)+":"+v.Mode.String())
 	}
-	asked, err := n.Nodes[demodata.Zhujian].Publisher().Share(soon(t), governance.ShareAct{Kind: "request", Wanted: wanted, Document: "住建函〔2026〕12号"})
+	asked, err := n.Nodes[demodata.Zhujian].Components().Publisher.Share(soon(t), governance.ShareAct{Kind: "request", Wanted: wanted, Document: "住建函〔2026〕12号"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, step := range []governance.ShareAct{{Kind: "agree", Request: asked.ID, Document: "函〔2026〕7号"}, {Kind: "provide", Request: asked.ID}} {
 		wait.Until(t, "the holder's node knows of the step before", func() bool {
-			_, err = n.Nodes[q.Holder].Publisher().Share(soon(t), step)
+			_, err = n.Nodes[q.Holder].Components().Publisher.Share(soon(t), step)
 			return err == nil
 		})
 	}

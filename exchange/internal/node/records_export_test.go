@@ -11,9 +11,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange/internal/core/lifecycle"
-	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/node/rollback"
-	"xinqiao/exchange/internal/node/service"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger/store"
 )
@@ -85,7 +83,3 @@ func wantGenerated(t *testing.T, path, pattern, want string) {
 		t.Errorf("%s is outdated: run go test ./exchange/internal/node -run '%s' -update", path, t.Name())
 	}
 }
-
-func (n *Node) Host() *host.Host { return n.host }
-
-func (n *Node) Service() *service.Service { return n.service }

@@ -78,7 +78,7 @@ func (n *network) rotate(t *testing.T, dept exchange.Dept) []byte {
 // renew has the running node take what rotate made.
 func (n *network) renew(t *testing.T, dept exchange.Dept, forget bool) admin.Renewed {
 	t.Helper()
-	got, err := n.Nodes[dept].Host().Renew(t.Context(), forget)
+	got, err := n.Nodes[dept].Components().Host.Renew(t.Context(), forget)
 	if err != nil {
 		t.Fatalf("%s: %v", dept, err)
 	}
@@ -168,7 +168,7 @@ func TestRenewRefuses(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if got, err := n.Nodes[demodata.Minzheng].Host().Renew(t.Context(), false); err == nil {
+			if got, err := n.Nodes[demodata.Minzheng].Components().Host.Renew(t.Context(), false); err == nil {
 				t.Errorf("taken: %+v", got)
 			}
 			for file, content := range good {
@@ -254,7 +254,7 @@ func TestRenewedWebCertificate(t *testing.T) {
 		if err := errors.Join(os.WriteFile(cfg.Web.Cert, bad[0], 0o644), os.WriteFile(cfg.Web.Key, bad[1], 0o600)); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := n.Nodes[demodata.Gongan].Host().Renew(t.Context(), false); err == nil || errors.Is(err, host.ErrNotInForce) || serial() != before {
+		if _, err := n.Nodes[demodata.Gongan].Components().Host.Renew(t.Context(), false); err == nil || errors.Is(err, host.ErrNotInForce) || serial() != before {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -274,7 +274,7 @@ func TestRenewedWebCertificate(t *testing.T) {
 	// all the same.
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 	defer cancel()
-	if _, err := n.Nodes[demodata.Gongan].Host().Renew(ctx, false); !errors.Is(err, host.ErrNotInForce) {
+	if _, err := n.Nodes[demodata.Gongan].Components().Host.Renew(ctx, false); !errors.Is(err, host.ErrNotInForce) {
 		t.Errorf("without a ledger: %v", err)
 	}
 	after := serial()

@@ -153,7 +153,7 @@ func (r *representing) setUp(t *testing.T) {
 				Scenario: "核实代办关系",
 				Purposes: []exchange.Purpose{"own-record"}, Views: views, Basis: "民法典 第三十四条",
 				From: nodetest.Now().Add(-time.Hour), To: nodetest.Now().AddDate(1, 0, 0)}
-			id := got(r.Nodes[dept].Publisher().Share(soon(t), governance.ShareAct{Kind: "request", Wanted: wanted, Document: "函1号"}))(t).ID
+			id := got(r.Nodes[dept].Components().Publisher.Share(soon(t), governance.ShareAct{Kind: "request", Wanted: wanted, Document: "函1号"}))(t).ID
 			for _, step := range []governance.ShareAct{{Kind: "agree", Request: id, Document: "函2号"}, {Kind: "provide", Request: id}} {
 				got(admin.Share().Call(t.Context(), r.Admin(t, demodata.Minzheng), step))(t)
 			}

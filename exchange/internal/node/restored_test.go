@@ -55,7 +55,7 @@ func TestRestoredFromBehind(t *testing.T) {
 	if err := os.WriteFile(cfg.Catalogue, []byte("[]"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.Nodes[demodata.Gongan].Publisher().PublishCatalogue(soon(t)); err != nil || offered() {
+	if _, err := n.Nodes[demodata.Gongan].Components().Publisher.PublishCatalogue(soon(t)); err != nil || offered() {
 		t.Fatalf("the item is not taken out: %v", err)
 	}
 	older := mustRead(t, n.Site(demodata.Gongan).Config)
@@ -91,13 +91,14 @@ func TestRestoredFromBehind(t *testing.T) {
 	if offered() {
 		t.Error("the restored node offers the item again")
 	}
-	if _, err := n.Nodes[demodata.Gongan].Publisher().PublishCatalogue(soon(t)); !exchange.Is(err, exchange.Conflict) ||
+	if _, err := n.Nodes[demodata.Gongan].Components().Publisher.PublishCatalogue(soon(t)); !exchange.Is(err,
+		exchange.Conflict) ||
 		offered() {
 		t.Errorf("publishing the restored file is not refused: %v", err)
 	}
 	got(admin.ConfirmRestoreHold().Call(soon(t), n.Admin(t, demodata.Gongan),
 		"withdrawn:"+string(demodata.HouseholdRecord)))(t)
-	if _, err := n.Nodes[demodata.Gongan].Publisher().PublishCatalogue(soon(t)); err != nil || !offered() {
+	if _, err := n.Nodes[demodata.Gongan].Components().Publisher.PublishCatalogue(soon(t)); err != nil || !offered() {
 		t.Errorf("the item is not offered after its hold was confirmed: %v", err)
 	}
 	cutOff(t, n)

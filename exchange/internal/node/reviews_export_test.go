@@ -13,8 +13,8 @@ func ReviewCases(n *Node) *review.Cases { return n.domains.oversight.Reviews }
 // ReviewConfigs lets a test assemble the node's review components with one part changed.
 func ReviewConfigs(n *Node) (review.Config, emergency.Config) {
 	db := n.domains.oversight.DB
-	return assemble.ReviewConfig(n.base(), db, Detector(n), n.domains.oversight.Staff),
-		assemble.EmergencyConfig(n.base(), db)
+	return assemble.ReviewConfig(n.Components(), db, Detector(n), n.domains.oversight.Staff),
+		assemble.EmergencyConfig(n.Components(), db)
 }
 
 // AdminLog lets a test read the logins and acts without a browser.

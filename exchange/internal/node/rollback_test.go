@@ -156,13 +156,13 @@ func (r rollback) withdrawItem() exchange.Item {
 	r.check(err)
 	items = slices.DeleteFunc(items, func(c exchange.CatalogueItem) bool { return c.Item == demodata.MarriageRecord })
 	r.check(os.WriteFile(r.cfg.Catalogue, got(json.Marshal(items))(r.t), 0o600))
-	got(r.Nodes[demodata.Minzheng].Publisher().PublishCatalogue(r.t.Context()))(r.t)
+	got(r.Nodes[demodata.Minzheng].Components().Publisher.PublishCatalogue(r.t.Context()))(r.t)
 	return demodata.MarriageRecord
 }
 
 func (r rollback) wantStillWithdrawn(item exchange.Item) {
 	r.wantHolds("system:counter", certificateHold, depositHold, crlHold, "withdrawn:"+string(item))
-	if _, err := r.Nodes[demodata.Minzheng].Publisher().PublishCatalogue(r.t.Context()); !exchange.Is(err,
+	if _, err := r.Nodes[demodata.Minzheng].Components().Publisher.PublishCatalogue(r.t.Context()); !exchange.Is(err,
 		exchange.Conflict) {
 		r.t.Errorf("publishing the restored catalogue: %v", err)
 	}

@@ -32,7 +32,7 @@ func rosters(t *testing.T, n *network) {
 	was := n.Config(t, demodata.Zhujian).Operators
 	sign := func(now []host.Operator, at time.Time) {
 		t.Helper()
-		s, err := here.Publisher().RuleStanding(soon(t))
+		s, err := here.Components().Publisher.RuleStanding(soon(t))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -43,7 +43,8 @@ func rosters(t *testing.T, n *network) {
 	republish := func(now []host.Operator) {
 		t.Helper()
 		sign(now, nodetest.Now())
-		if list, err := here.Publisher().PublishRoster(soon(t)); err != nil || len(list) != 1 || !list[0].Changed {
+		if list, err := here.Components().Publisher.PublishRoster(soon(t)); err != nil || len(list) != 1 ||
+			!list[0].Changed {
 			t.Errorf("%+v, %v", list, err)
 		}
 	}
@@ -73,7 +74,7 @@ func rosters(t *testing.T, n *network) {
 	}
 	suspendedFromAfar(t, n, admin.Suspension{Operators: []exchange.Operator{came, "op-9999"}}, came)
 	allowed(came, "ZJ-ROSTER-5", false)
-	if _, err := here.Publisher().Suspend(soon(t), admin.Suspension{Operators: []exchange.Operator{came}}); !errors.Is(err, publish.ErrNobody) {
+	if _, err := here.Components().Publisher.Suspend(soon(t), admin.Suspension{Operators: []exchange.Operator{came}}); !errors.Is(err, publish.ErrNobody) {
 		t.Errorf("suspended again: %v", err)
 	}
 	republish(append(slices.Clone(was), host.Operator{ID: came, Role: "case_handler"}))
@@ -90,11 +91,12 @@ func rosters(t *testing.T, n *network) {
 	sign(append(slices.Clone(was), host.Operator{ID: promoted, Role: "case_handler"}), nodetest.Now())
 	waits := n.rosterFiles(t)
 	held.write(t)
-	if _, err := here.Publisher().Suspend(soon(t), admin.Suspension{Operators: []exchange.Operator{promoted}}); err != nil {
+	if _, err := here.Components().Publisher.Suspend(soon(t), admin.Suspension{Operators: []exchange.Operator{promoted}}); err != nil {
 		t.Error(err)
 	}
 	waits.write(t)
-	if list, err := here.Publisher().PublishRoster(soon(t)); err != nil || len(list) != 1 || !list[0].Changed {
+	if list, err := here.Components().Publisher.PublishRoster(soon(t)); err != nil || len(list) != 1 ||
+		!list[0].Changed {
 		t.Errorf("%+v, %v", list, err)
 	}
 	allowed(promoted, "ZJ-ROSTER-7", false)
@@ -117,7 +119,7 @@ func (n *network) reinstate(t *testing.T, id exchange.Operator, more ...host.Ope
 	}
 	cfg := n.Config(t, demodata.Zhujian)
 	cfg.Operators = append(cfg.Operators, more...)
-	s, err := n.Nodes[demodata.Zhujian].Publisher().RuleStanding(soon(t))
+	s, err := n.Nodes[demodata.Zhujian].Components().Publisher.RuleStanding(soon(t))
 	check(err)
 	for _, role := range []string{"owner", "security"} {
 		dir := filepath.Join(filepath.Dir(n.Site(demodata.Zhujian).Config), role)
@@ -131,7 +133,7 @@ func (n *network) reinstate(t *testing.T, id exchange.Operator, more ...host.Ope
 		next.ConfirmRevived() // one of more may have been removed by another scenario
 		check(errors.Join(next.Sign(keys), keys.Close()))
 	}
-	_, err = n.Nodes[demodata.Zhujian].Publisher().PublishRoster(soon(t))
+	_, err = n.Nodes[demodata.Zhujian].Components().Publisher.PublishRoster(soon(t))
 	check(err)
 }
 

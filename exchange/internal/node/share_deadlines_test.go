@@ -35,9 +35,10 @@ func watchedShares(t *testing.T, n *network) {
 	if err := node.AppendFacts(soon(t), provider, changes); err != nil {
 		t.Fatal(err)
 	}
-	got(provider.Publisher().Share(soon(t), governance.ShareAct{Kind: "suspend", Request: resumed, Text: "t",
+	got(provider.Components().Publisher.Share(soon(t), governance.ShareAct{Kind: "suspend", Request: resumed, Text: "t",
 		Article: "a"}))(t)
-	got(provider.Publisher().Share(soon(t), governance.ShareAct{Kind: "resume", Request: resumed, Text: "t"}))(t)
+	got(provider.Components().Publisher.Share(soon(t), governance.ShareAct{Kind: "resume", Request: resumed,
+		Text: "t"}))(t)
 	n.Sync(t, n.All()...)
 
 	for dept, want := range map[exchange.Dept]map[string]bool{

@@ -58,7 +58,7 @@ func (n *network) newRules(t *testing.T, answer exchange.Answer) {
 	}
 	n.Start(t, demodata.Minzheng)
 	n.Ready(t)
-	if list, err := n.Nodes[demodata.Minzheng].Publisher().Publish(soon(t)); err != nil || len(list) != 2 || list[0].Changed || list[1].Changed {
+	if list, err := n.Nodes[demodata.Minzheng].Components().Publisher.Publish(soon(t)); err != nil || len(list) != 2 || list[0].Changed || list[1].Changed {
 		t.Errorf("what nobody has signed is published: %+v, %v", list, err)
 	}
 	c := n.consent(t, form(demo.Wife(), "ZJ-CANARY-5", 4))
@@ -87,7 +87,7 @@ func (n *network) signRules(t *testing.T, dept exchange.Dept, version uint64) {
 	if err := n.Site(dept).SignRules(standing, nodetest.Now()); err != nil {
 		t.Fatal(err)
 	}
-	list, err := n.Nodes[dept].Publisher().Publish(soon(t))
+	list, err := n.Nodes[dept].Components().Publisher.Publish(soon(t))
 	if err != nil || list[0] != (admin.Published{Kind: rule.KindRules, Version: version, Changed: true}) || list[1].Changed {
 		t.Fatalf("%+v, %v", list, err)
 	}
@@ -104,7 +104,7 @@ func (n *network) oldRules(t *testing.T, dir string, first []byte) {
 	if err := os.WriteFile(now, first, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.Nodes[demodata.Minzheng].Publisher().Publish(soon(t)); !errors.Is(err, publish.ErrOlder) {
+	if _, err := n.Nodes[demodata.Minzheng].Components().Publisher.Publish(soon(t)); !errors.Is(err, publish.ErrOlder) {
 		t.Errorf("the first version again: %v", err)
 	}
 	if err := os.WriteFile(now, newest, 0o644); err != nil {

@@ -77,7 +77,7 @@ func (r reorganisation) order(t *testing.T, s governance.Standing, changes ...le
 		t.Fatal(err)
 	}
 	order := got(s.Order(gm.Emmansun(), r.authority, r.Now(), changes...))(t)
-	for _, entry := range got(r.Nodes[demodata.Renshe].Cluster().Submit(t.Context(), order))(t) {
+	for _, entry := range got(r.Nodes[demodata.Renshe].Components().Cluster.Submit(t.Context(), order))(t) {
 		if entry.Result != ledger.Committed.String() {
 			t.Fatalf("%+v", entry)
 		}

@@ -206,7 +206,7 @@ func units(t *testing.T, n *network) {
 
 // unitGone suspends a whole unit, and no other.
 func unitGone(t *testing.T, n *network, q exchange.Question, ours, theirs *client.Client) {
-	gone, err := n.Nodes[demodata.Zhujian].Publisher().Suspend(soon(t), admin.Suspension{Unit: town})
+	gone, err := n.Nodes[demodata.Zhujian].Components().Publisher.Suspend(soon(t), admin.Suspension{Unit: town})
 	if err != nil || !slices.Equal(gone, []exchange.Operator{townsman, "cg-02"}) {
 		t.Errorf("suspended are %v, %v", gone, err)
 	}

@@ -175,7 +175,7 @@ func (u upgrading) replacesDormantRule(t *testing.T) {
 			check(t, os.Remove(file))
 		}
 	}
-	check(t, site.SignRules(got(holder.Publisher().RuleStanding(t.Context()))(t), u.Now()))
+	check(t, site.SignRules(got(holder.Components().Publisher.RuleStanding(t.Context()))(t), u.Now()))
 	published := got(admin.PublishRules().Call(t.Context(), u.Admin(t, demodata.Minzheng), admin.None{}))(t)
 	if !published[0].Changed || dormant() {
 		t.Errorf("the rules were not replaced: %+v", published)

@@ -133,7 +133,7 @@ func addRules(b *testing.B, c *nodetest.Cluster, n int) {
 func addGrants(b *testing.B, c *nodetest.Cluster, n int) (id string) {
 	holder, requester := demodata.Minzheng, demodata.Zhujian
 	act := func(by exchange.Dept, a governance.ShareAct) {
-		info, err := c.Nodes[by].Publisher().Share(b.Context(), a)
+		info, err := c.Nodes[by].Components().Publisher.Share(b.Context(), a)
 		if id = info.ID; err != nil {
 			b.Fatal(err)
 		}

@@ -19,7 +19,7 @@ import (
 // employ publishes the housing department's configured roster with further operators.
 func (c counter) employ(t *testing.T, more ...host.Operator) {
 	t.Helper()
-	standing := must(c.Nodes[demodata.Zhujian].Publisher().RuleStanding(t.Context()))(t)
+	standing := must(c.Nodes[demodata.Zhujian].Components().Publisher.RuleStanding(t.Context()))(t)
 	must(0, c.Site(demodata.Zhujian).SignRoster(slices.Concat(c.Config(t, demodata.Zhujian).Operators, more), standing,
 		c.Now()))(t)
 	must(admin.PublishRoster().Call(t.Context(), c.Admin(t, demodata.Zhujian), admin.None{}))(t)
@@ -42,7 +42,7 @@ func (c counter) clerksLeave(t *testing.T) {
 	c.Stop(t, demodata.Shuiwu)
 	moved := c.submitBy(t, mover, "ZJ-CASE-87")
 	c.employ(t, host.Operator{ID: mover, Role: "reviewer"}, clerk(suspect))
-	must(c.Nodes[demodata.Zhujian].Publisher().Suspend(t.Context(),
+	must(c.Nodes[demodata.Zhujian].Components().Publisher.Suspend(t.Context(),
 		admin.Suspension{Operators: []exchange.Operator{suspect}}))(t)
 	c.Start(t, demodata.Shuiwu)
 	c.Ready(t)
@@ -91,10 +91,10 @@ func (c counter) holderLeaves(t *testing.T) {
 	delivered := c.submitBy(t, handler, "ZJ-CASE-88")
 	c.Stop(t, demodata.Shuiwu)
 	pending := c.submitBy(t, handler, "ZJ-CASE-89")
-	standing := must(c.Nodes[demodata.Zhujian].Cluster().Standing(t.Context()))(t)
+	standing := must(c.Nodes[demodata.Zhujian].Components().Cluster.Standing(t.Context()))(t)
 	withdrawal := ledger.FactChange{Type: ledger.FactMember, Key: string(demodata.Shuiwu), Action: ledger.Withdraw}
 	order := must(standing.Order(gm.Emmansun(), openKeyring(t, c.Cluster, "authority"), c.Now(), withdrawal))(t)
-	must(c.Nodes[demodata.Zhujian].Cluster().Submit(t.Context(), order))(t)
+	must(c.Nodes[demodata.Zhujian].Components().Cluster.Submit(t.Context(), order))(t)
 	c.Sync(t, c.Running()...)
 
 	if got := must(c.Case(t.Context(), delivered.ID))(t); !got.Ready || got.Needs[2].Answer == nil {

@@ -276,7 +276,7 @@ func depositsOfferLease(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) {
 		err = os.WriteFile(c.Config(t, dept).Catalogue, text, 0o644)
 	}
 	if err == nil {
-		_, err = c.Nodes[dept].Publisher().PublishCatalogue(t.Context())
+		_, err = c.Nodes[dept].Components().Publisher.PublishCatalogue(t.Context())
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -97,7 +97,7 @@ func (c counter) answerUnseen(t *testing.T, stalled exchange.Dept) (check func()
 	wanted := governance.CharterGrant{Provider: stalled, Requester: demodata.Zhujian, Item: demodata.IncomeCertificate,
 		Views: []string{"taxable_income:value"}, Purposes: []exchange.Purpose{demodata.StoryPurpose}, Scenario: "资格审核",
 		Basis: "社会救助暂行办法 第五十八条", From: c.Now(), To: c.Now().AddDate(1, 0, 0)}
-	request := must(c.Nodes[demodata.Zhujian].Publisher().Share(t.Context(),
+	request := must(c.Nodes[demodata.Zhujian].Components().Publisher.Share(t.Context(),
 		governance.ShareAct{Kind: "request", Document: "函〔2026〕12号", Wanted: &wanted}))(t)
 	refusal := governance.ShareAct{Kind: "refuse", Request: request.ID, Text: "超出履职所需",
 		Article: "政务数据共享条例 第二十一条"}
@@ -106,20 +106,20 @@ func (c counter) answerUnseen(t *testing.T, stalled exchange.Dept) (check func()
 
 	impatient, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 	defer cancel()
-	if _, err := behind.Publisher().Share(impatient, refusal); !exchange.Is(err, exchange.Unavailable) {
+	if _, err := behind.Components().Publisher.Share(impatient, refusal); !exchange.Is(err, exchange.Unavailable) {
 		t.Errorf("an answer to a request that the node has not received: %v", err)
 	}
 	impatient, cancel = context.WithTimeout(t.Context(), 200*time.Millisecond)
 	defer cancel()
-	if _, err := behind.Publisher().Review(impatient, review); !exchange.Is(err, exchange.Unavailable) {
+	if _, err := behind.Components().Publisher.Review(impatient, review); !exchange.Is(err, exchange.Unavailable) {
 		t.Errorf("a review of an emergency that the node may not have received: %v", err)
 	}
 	return func() {
-		if got, err := behind.Publisher().Share(t.Context(), refusal); err != nil ||
+		if got, err := behind.Components().Publisher.Share(t.Context(), refusal); err != nil ||
 			got.State != authority.ShareRefused {
 			t.Errorf("the same answer after the stall: state %q, %v", got.State, err)
 		}
-		if _, err := behind.Publisher().Review(t.Context(), review); !errors.Is(err, authority.ErrReview) {
+		if _, err := behind.Components().Publisher.Review(t.Context(), review); !errors.Is(err, authority.ErrReview) {
 			t.Errorf("a review of an emergency that does not exist: %v", err)
 		}
 	}

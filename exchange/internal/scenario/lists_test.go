@@ -284,7 +284,7 @@ func listsLicences(t *testing.T, c *nodetest.Cluster) (canary string) {
 		item.Rows, item.NameField, item.Version = &exchange.RowSpec{Key: exchange.ECertField,
 			Max: 3}, "", item.Version+1
 	})
-	_, err := c.Nodes[demodata.Minzheng].Publisher().PublishCatalogue(ctx)
+	_, err := c.Nodes[demodata.Minzheng].Components().Publisher.PublishCatalogue(ctx)
 	listsMust(t, err)
 	second, third := issue(limited), issue(form("C"))
 	if _, err := issuer.IssueLicence(ctx, form("D")); !exchange.Is(err, exchange.Conflict) ||

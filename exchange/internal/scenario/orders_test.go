@@ -48,13 +48,13 @@ func signRenewal(t *testing.T, c *nodetest.Cluster, standing governance.Standing
 func resubmitRenewal(t *testing.T, c *nodetest.Cluster, stalled exchange.Dept) (check func()) {
 	t.Helper()
 	current := c.Nodes[demodata.Zhujian]
-	order := signRenewal(t, c, must(current.Cluster().Standing(t.Context()))(t))
-	want := must(current.Cluster().Submit(t.Context(), order))(t)
+	order := signRenewal(t, c, must(current.Components().Cluster.Standing(t.Context()))(t))
+	want := must(current.Components().Cluster.Submit(t.Context(), order))(t)
 
 	behind := c.Nodes[stalled]
 	result := make(chan error, 1)
 	go func() {
-		got, err := behind.Cluster().Submit(t.Context(), order)
+		got, err := behind.Components().Cluster.Submit(t.Context(), order)
 		if err == nil && !slices.Equal(got, want) {
 			err = fmt.Errorf("got %v, want %v", got, want)
 		}
@@ -63,7 +63,7 @@ func resubmitRenewal(t *testing.T, c *nodetest.Cluster, stalled exchange.Dept) (
 
 	impatient, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 	defer cancel()
-	if _, err := behind.Cluster().Submit(impatient, order); !strings.Contains(fmt.Sprint(err),
+	if _, err := behind.Components().Cluster.Submit(impatient, order); !strings.Contains(fmt.Sprint(err),
 		"submit the same file again") {
 		t.Errorf("a submission that times out at a stalled node: %v", err)
 	}
@@ -77,9 +77,9 @@ func resubmitRenewal(t *testing.T, c *nodetest.Cluster, stalled exchange.Dept) (
 // outdatedOrders submits changes from outdated snapshots at the leader and at each follower.
 func (c counter) outdatedOrders(t *testing.T) {
 	c.Sync(t)
-	replaced := must(c.Nodes[demodata.Zhujian].Cluster().Standing(t.Context()))(t)
-	must(c.Nodes[demodata.Zhujian].Cluster().Submit(t.Context(), signRenewal(t, c.Cluster, replaced)))(t)
-	overtaken := must(c.Nodes[demodata.Zhujian].Cluster().Standing(t.Context()))(t)
+	replaced := must(c.Nodes[demodata.Zhujian].Components().Cluster.Standing(t.Context()))(t)
+	must(c.Nodes[demodata.Zhujian].Components().Cluster.Submit(t.Context(), signRenewal(t, c.Cluster, replaced)))(t)
+	overtaken := must(c.Nodes[demodata.Zhujian].Components().Cluster.Standing(t.Context()))(t)
 	overtaken.Seq--
 	for cause, standing := range map[string]governance.Standing{
 		"not signed by a member":   replaced,

@@ -68,7 +68,8 @@ func TestNamedWitnesses(t *testing.T) {
 	if err != nil || len(rows) == 0 || rows[0].Index != fresh {
 		t.Errorf("an idle member's search lacks entry %d: %v", fresh, err)
 	}
-	must(c.Nodes[demodata.Weijian].Query().Export(ctx, admin.Principal{}, verify.Range{First: fresh, Next: fresh + 1},
+	must(c.Nodes[demodata.Weijian].Components().Query.Export(ctx, admin.Principal{}, verify.Range{First: fresh,
+		Next: fresh + 1},
 		false, io.Discard))(t)
 
 	c.Stop(t, demodata.Renshe, demodata.Shuiwu, demodata.Weijian)

@@ -50,7 +50,7 @@ func TestApprovals(t *testing.T) {
 // requestShare has a department ask civil affairs for marriage records, and returns the request's page.
 func (w world) requestShare(by exchange.Dept) string {
 	w.t.Helper()
-	info, err := w.Nodes[by].Publisher().Share(w.t.Context(), governance.ShareAct{Kind: "request",
+	info, err := w.Nodes[by].Components().Publisher.Share(w.t.Context(), governance.ShareAct{Kind: "request",
 		Document: "函〔2026〕12号",
 		Wanted: &governance.CharterGrant{Provider: demodata.Minzheng, Requester: by, Item: demodata.MarriageRecord,
 			Views: []string{"marital_status:value", "spouse_id_no:compare"}, Scenario: "<b>资格审核</b>",
@@ -149,7 +149,7 @@ func (w world) edit(name, old, text string) {
 
 func (w world) standing() governance.Standing {
 	w.t.Helper()
-	s, err := w.Nodes[demodata.Minzheng].Publisher().RuleStanding(w.t.Context())
+	s, err := w.Nodes[demodata.Minzheng].Components().Publisher.RuleStanding(w.t.Context())
 	if err != nil {
 		w.t.Fatal(err)
 	}

@@ -259,7 +259,7 @@ func (w workbench) counterGuards(address, download string) {
 	if _, err := node.SuspendBy(ctx, w.HTTP, site.URL, keys, who); err == nil {
 		w.t.Error("a clerk has sent an admin command")
 	}
-	must(w.Nodes[demodata.Zhujian].Publisher().Suspend(ctx, who))
+	must(w.Nodes[demodata.Zhujian].Components().Publisher.Suspend(ctx, who))
 	w.b.open("/console/counter")
 	w.b.require("#code")
 	if _, err := node.LogIn(ctx, w.HTTP, site.URL, keys); err == nil {

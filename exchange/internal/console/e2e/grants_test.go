@@ -94,7 +94,7 @@ func applyAndWithdraw(w workbench) {
 		}
 	}
 
-	_, err := w.Nodes[demodata.Renshe].Publisher().Share(w.t.Context(),
+	_, err := w.Nodes[demodata.Renshe].Components().Publisher.Share(w.t.Context(),
 		governance.ShareAct{Kind: "missing", Request: path.Base(request), Text: "使用人员范围"})
 	if err != nil {
 		w.t.Fatal(err)

@@ -165,7 +165,7 @@ func matchRoll(w workbench) {
 	w.exceedRule(w.workbook(append(rows, []string{strangers(w.t, 1)[0].ID, "测二"}), "名册"))
 
 	w.wantsSheet(address+"/hits", demo.Wife().ID)
-	must(w.Nodes[demodata.Zhujian].Publisher().Suspend(w.t.Context(),
+	must(w.Nodes[demodata.Zhujian].Components().Publisher.Suspend(w.t.Context(),
 		admin.Suspension{Operators: []exchange.Operator{matchClerk}}))
 	b.open(address + "/hits")
 	b.require("#enter")

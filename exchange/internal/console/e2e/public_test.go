@@ -254,7 +254,8 @@ func (p publisher) serveAndRefuse() {
 		filed := must(housing.SubmitCase(p.t.Context(), demo.SignOnPaper(must(housing.PlanCase(p.t.Context(), plan)))))
 		must(housing.CloseCase(p.t.Context(), filed.ID, clerk))
 	}
-	must(p.Nodes[demodata.Minzheng].Publisher().Share(p.t.Context(), governance.ShareAct{Kind: "refuse", Text: "超出履职所需",
+	must(p.Nodes[demodata.Minzheng].Components().Publisher.Share(p.t.Context(), governance.ShareAct{Kind: "refuse",
+		Text:    "超出履职所需",
 		Request: path.Base(p.requestShare(demodata.Gongan)), Article: "政务数据共享条例 第二十一条"}))
 	p.requestShare(demodata.Renshe)
 	for _, s := range strangers(p.t, 13) {

@@ -304,7 +304,7 @@ func editRoster(w workbench) {
 	w.countersign(demodata.Zhujian, exchange.SecurityAdmin, rosterPage, "王芳（op-0861）")
 	serves("ZJ-STAFF-1", true)
 
-	must(w.Nodes[demodata.Zhujian].Publisher().Suspend(w.t.Context(),
+	must(w.Nodes[demodata.Zhujian].Components().Publisher.Suspend(w.t.Context(),
 		admin.Suspension{Operators: []exchange.Operator{id}}))
 	b.open(form)
 	b.inspectBoth("roster-form")

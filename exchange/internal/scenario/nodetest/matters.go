@@ -27,7 +27,7 @@ func (c *Cluster) WriteMatter(t testing.TB, dept exchange.Dept, name, text strin
 // SignMatters has the administrators of dept, whose node must be ready, sign the definitions in its directory.
 func (c *Cluster) SignMatters(t testing.TB, dept exchange.Dept) {
 	t.Helper()
-	standing, err := c.Nodes[dept].Publisher().RuleStanding(t.Context())
+	standing, err := c.Nodes[dept].Components().Publisher.RuleStanding(t.Context())
 	check(t, err)
 	check(t, c.Site(dept).SignMatters(standing, c.Now()))
 }

@@ -18,7 +18,7 @@ func (c *Cluster) SignRecall(
 	t testing.TB, holder exchange.Dept, f exchange.RecallForm, by ...exchange.AdminRole,
 ) []byte {
 	t.Helper()
-	standing, err := c.Nodes[holder].Publisher().RuleStanding(t.Context())
+	standing, err := c.Nodes[holder].Components().Publisher.RuleStanding(t.Context())
 	check(t, err)
 	r, err := governance.NewRecall(gm.Emmansun(), standing.Origin, holder, f, c.Now())
 	check(t, err)

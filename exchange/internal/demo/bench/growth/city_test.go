@@ -101,7 +101,7 @@ func fillCity(b *testing.B, n *network) {
 	data := newCityData(n)
 	var standing governance.Standing
 	check(b, n.run(b.Context(), func() (err error) {
-		standing, err = n.nodes[0].Publisher().RuleStanding(b.Context())
+		standing, err = n.nodes[0].Components().Publisher.RuleStanding(b.Context())
 		check(b, err)
 		files, err := rule.DecodeBundle(standing.Rules.Baseline)
 		check(b, err)
@@ -109,7 +109,7 @@ func fillCity(b *testing.B, n *network) {
 		check(b, err)
 		order, err := standing.Order(gm.Emmansun(), openKeys(b, n.Dir, "authority"), n.now(), change)
 		check(b, err)
-		_, err = n.nodes[0].Cluster().Submit(b.Context(), order)
+		_, err = n.nodes[0].Components().Cluster.Submit(b.Context(), order)
 		return cmp.Or(err, n.exchanges(b.Context(), 999, 1000))
 	}))
 	standing.Rules.Bundles = nil // each department's next version follows its signed file
