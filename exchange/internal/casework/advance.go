@@ -16,39 +16,28 @@ import (
 	"xinqiao/policy"
 )
 
-// answers holds the valid responses of a case for the length of one call.
-type answers struct {
+// responses holds the valid responses of a case for the length of one call.
+type responses struct {
 	mu     sync.Mutex
 	byNeed map[cases.Ref]*exchange.Answer
 }
 
-func (a *answers) put(n *need, answer exchange.Answer) {
+func (a *responses) put(n *need, response exchange.Answer) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.byNeed == nil {
 		a.byNeed = map[cases.Ref]*exchange.Answer{}
 	}
-	a.byNeed[n.ref()] = &answer
+	a.byNeed[n.ref()] = &response
 }
 
-func (a *answers) of(n *need) *exchange.Answer {
+func (a *responses) of(n *need) *exchange.Answer {
 	if a == nil {
 		return nil
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.byNeed[n.ref()]
-}
-
-// concurrently calls fn for every element at once, and returns all errors.
-func concurrently[T any](list []T, fn func(T) error) error {
-	errs := make([]error, len(list))
-	var wg sync.WaitGroup
-	for i, v := range list {
-		wg.Go(func() { errs[i] = fn(v) })
-	}
-	wg.Wait()
-	return errors.Join(errs...)
 }
 
 // ownBases returns the legal bases that this department registers.
@@ -63,8 +52,8 @@ func (r *record) ownBases() (list []*basis) {
 
 // advance does what is left to do in a case, and saves it with the time of the next attempt. Every action has an
 // idempotency key that follows from the stored case, so an interrupted call can be repeated. The caller holds the lock.
-func (s *Service) advance(ctx context.Context, r *record) (*answers, error) {
-	before, got := slices.Clone(r.Needs), &answers{}
+func (s *Service) advance(ctx context.Context, r *record) (*responses, error) {
+	before, got := slices.Clone(r.Needs), &responses{}
 	failure := s.stopUnsendable(ctx, r)
 	if failure == nil {
 		failure = s.pursue(ctx, r, got)
@@ -76,14 +65,14 @@ func (s *Service) advance(ctx context.Context, r *record) (*answers, error) {
 	failure = errors.Join(failure, unread, r.whyAwaited(), s.combineNotices(r, before), s.joint.noteOverdue(r))
 	failure = errors.Join(failure, s.followRejections(ctx, r))
 	if r.State == cases.Open {
-		failure = errors.Join(failure, s.joint.markLines(ctx, r))
+		failure = errors.Join(failure, s.markLines(ctx, r))
 		s.joint.forwardNames(r)
 		s.joint.reportVerdicts(r)
 		r.noteChanges(before) // even if a response is unread: the next call compares with what is saved now
 		if unread == nil {
 			r.noteReady(got)
 		}
-		r.noteEnding(s.party.Clock())
+		r.warnOfExpiry(s.party.Clock())
 	} else {
 		failure = errors.Join(failure, s.releaseNoted(ctx, r), s.markClosed(ctx, r))
 	}
@@ -98,11 +87,11 @@ func (s *Service) advance(ctx context.Context, r *record) (*answers, error) {
 		context.DeadlineExceeded) && ctx.Err() == nil {
 		s.party.Log.Warn("failed to continue a case", "id", r.ID.String(), "err", failure)
 	}
-	return got, errors.Join(s.save(r, due), unread)
+	return got, errors.Join(s.store.save(r, due), unread)
 }
 
 // pursue does what is left to do for each party. Parties share no need and no legal basis.
-func (s *Service) pursue(ctx context.Context, r *record, got *answers) error {
+func (s *Service) pursue(ctx context.Context, r *record, got *responses) error {
 	bases := map[string][]*basis{}
 	for _, b := range r.ownBases() {
 		bases[b.Party] = append(bases[b.Party], b)
@@ -111,7 +100,7 @@ func (s *Service) pursue(ctx context.Context, r *record, got *answers) error {
 }
 
 // pursueParty checks a party's name, and then sends at once the requests that the result permits.
-func (s *Service) pursueParty(ctx context.Context, r *record, party string, bases []*basis, got *answers) error {
+func (s *Service) pursueParty(ctx context.Context, r *record, party string, bases []*basis, got *responses) error {
 	if r.State == cases.Open && r.System != "" && !s.cfg.MayAsk(r.System) { // withdrawals still take effect
 		err := concurrently(bases, func(b *basis) error { return s.dropUnwanted(ctx, r, b) })
 		return errors.Join(errNoAccess(), err)
@@ -163,7 +152,7 @@ func (b *basis) waitsFor(name nameResult) bool {
 	return doubted && !b.Registered && (b.Consent == nil || b.Consent.Collection.Own == nil)
 }
 
-func (s *Service) registerAndRequest(ctx context.Context, r *record, b *basis, needs []*need, got *answers) error {
+func (s *Service) registerAndRequest(ctx context.Context, r *record, b *basis, needs []*need, got *responses) error {
 	if err := s.register(ctx, r, b); err != nil {
 		return err
 	}
@@ -176,13 +165,7 @@ func (s *Service) advanceAndReport(ctx context.Context, r *record, by cases.Call
 	if err != nil {
 		return cases.Case{}, err
 	}
-	return s.report(ctx, r, got, by.Language)
-}
-
-// final reports whether repeating an action would only repeat its error.
-func final(err error) bool {
-	return err != nil && !party.IsTransient(err) && !exchange.Is(err, exchange.Internal) &&
-		!exchange.Is(err, exchange.Integrity)
+	return s.describe(ctx, r, got, by.Language)
 }
 
 // register puts a legal basis on the ledger: a consent at once, so that it can be withdrawn, and a duty when an officer
@@ -243,7 +226,7 @@ func (s *Service) registerDuty(ctx context.Context, r *record, b *basis) error {
 }
 
 // request asks the holder for a need that is waiting. The broker retries what cannot be answered yet.
-func (s *Service) request(ctx context.Context, r *record, b *basis, n *need, got *answers) error {
+func (s *Service) request(ctx context.Context, r *record, b *basis, n *need, got *responses) error {
 	spec, handler := r.spec(n.ID), r.staffFor(n)
 	if st := r.step(spec.Step); !n.requested() || st != nil && st.State.Ended() {
 		return s.cancelTask(ctx, r, n)
@@ -256,7 +239,7 @@ func (s *Service) request(ctx context.Context, r *record, b *basis, n *need, got
 		return nil
 	}
 	key := fmt.Sprintf("case\x00%s\x00%s\x00%s\x00%d", r.ID, n.Party, n.ID, n.Attempt)
-	a, err := s.cfg.Exchanges.AskLater(ctx, r.System, key, r.question(n, b))
+	a, err := s.cfg.Exchanges.AskLater(ctx, r.System, key, r.request(n, b))
 	switch {
 	case final(err):
 		n.Task = ""
@@ -339,7 +322,7 @@ func (r *record) noteChanges(before []need) {
 }
 
 // noteReady emits an event when the case becomes ready or ceases to be, and when a suspension starts or ends.
-func (r *record) noteReady(got *answers) {
+func (r *record) noteReady(got *responses) {
 	ready := r.ready(got)
 	if ready && !r.Ready {
 		r.emit(exchange.EventCaseReady)
@@ -355,13 +338,13 @@ func (r *record) noteReady(got *answers) {
 
 // resumeDue continues the cases whose next attempt is due.
 func (s *Service) resumeDue(ctx context.Context) error {
-	return s.due.RunOnce(ctx, func(ctx context.Context, job jobs.Job[time.Time]) error {
+	return s.store.due.RunOnce(ctx, func(ctx context.Context, job jobs.Job[time.Time]) error {
 		id := ledger.ID(job.Key)
-		defer s.lock(id)()
-		if at, due, err := s.dueAt.Get(job.Key); err != nil || !due || at.After(s.party.Clock()) {
+		defer s.store.lock(id)()
+		if at, due, err := s.store.dueAt.Get(job.Key); err != nil || !due || at.After(s.party.Clock()) {
 			return err // a caller has advanced it meanwhile
 		}
-		r, err := s.load(id)
+		r, err := s.store.load(id)
 		if err == nil {
 			_, err = s.advance(ctx, r)
 		}
@@ -377,12 +360,12 @@ func (s *Service) follow(_ context.Context, e exchange.Event) error {
 	default:
 		return nil
 	}
-	id, used, err := s.lookUp([]byte(refPrefix + e.Ref))
+	id, used, err := s.store.byRef(e.Ref)
 	if err != nil || !used {
 		return err
 	}
-	defer s.lock(id)()
-	r, err := s.load(id)
+	defer s.store.lock(id)()
+	r, err := s.store.load(id)
 	if exchange.Is(err, exchange.NotFound) {
 		return nil
 	} else if err != nil || r.State != cases.Open && (e.Type != exchange.EventExchangeCorrected || !r.awaitsLead()) {
@@ -400,5 +383,5 @@ func (s *Service) follow(_ context.Context, e exchange.Event) error {
 			r.withdrawBasis(b, cases.MainLine)
 		}
 	}
-	return s.save(r, s.party.Clock())
+	return s.store.save(r, s.party.Clock())
 }

@@ -25,7 +25,7 @@ func (s *Service) checkApproval(ctx context.Context, r *record, step string) err
 func (s *Service) checkSupport(ctx context.Context, r *record, step string) error {
 	probe := *r
 	probe.Needs = slices.Clone(r.Needs) // advance finds the change itself, and emits the event
-	if err := s.reread(ctx, &probe, &answers{}); err != nil {
+	if err := s.reread(ctx, &probe, &responses{}); err != nil {
 		return err
 	}
 	if err := probe.whyAwaited(); err != nil {
@@ -93,7 +93,7 @@ func (j *Joint) checkMaterialsAt(ctx context.Context, p peer, c call) error {
 
 // checkOwnMaterials is the other side of checkMaterials. It takes no lock, because the lead holds that of its case.
 func (j *Joint) checkOwnMaterials(ctx context.Context, lead exchange.Dept, c call) error {
-	r, known, err := j.service.cases.Get(c.Referral[:])
+	r, known, err := j.store.cases.Get(c.Referral[:])
 	if err != nil {
 		return err
 	}
@@ -118,7 +118,7 @@ func (j *Joint) checkOwnMaterials(ctx context.Context, lead exchange.Dept, c cal
 	if p := find(r.People, func(p *person) bool { return r.nameCheck(p.Party).Result.failed() }); p != nil {
 		return errNameInDoubt(p.Party)
 	}
-	return j.service.checkSupport(ctx, &r, "")
+	return j.local.CheckSupport(ctx, &r, "")
 }
 
 // loseReferral leaves the materials that count after the withdrawal of the referral: paper, in required steps. Without
@@ -149,7 +149,7 @@ func (j *Joint) recheckClosed(ctx context.Context, r *record) error {
 		} else if !final(refusal) {
 			return refusal
 		}
-		wrong, err := j.service.isCorrected(ctx, n, response)
+		wrong, err := j.local.IsCorrected(ctx, n, response)
 		if err != nil && !final(err) {
 			return err
 		}

@@ -17,7 +17,7 @@ import (
 func (s *Service) Close(ctx context.Context, by cases.Caller, id string, c cases.Closing) (cases.Case, error) {
 	closed, err := s.closeHere(ctx, by, id, c)
 	if err == nil {
-		closed, err = s.joint.confirmAll(ctx, by, closed)
+		closed, err = s.confirmWithdrawals(ctx, by, closed)
 	}
 	if st := find(closed.Steps, func(st *cases.Step) bool { return st.WithdrawalPending }); err == nil && st != nil {
 		err = errPending("closing", st.Department)
@@ -35,22 +35,22 @@ func (s *Service) closeHere(ctx context.Context, by cases.Caller, id string, c c
 		}
 		if r.State == cases.Draft {
 			r.State = cases.Closed
-			if err := s.delete(r); err != nil {
+			if err := s.store.delete(r); err != nil {
 				return cases.Case{}, err
 			}
-			return s.report(ctx, r, nil, by.Language)
+			return s.describe(ctx, r, nil, by.Language)
 		}
 		if st := find(r.Steps, func(st *step) bool { return !st.State.Ended() }); st != nil && !r.leads() {
 			return cases.Case{}, conflict("decide the step first; only the lead can cancel it",
 				"the step %s is not decided", st.ID)
 		}
 		if r.State == cases.Open && !r.leads() { // the lead will ask what the materials were worth at this point
-			if err := s.reread(ctx, r, &answers{}); err != nil {
+			if err := s.reread(ctx, r, &responses{}); err != nil {
 				return cases.Case{}, err
 			}
 		}
 		if r.State == cases.Open {
-			if err := s.joint.closeJoint(r); err != nil {
+			if err := s.joint.close(r); err != nil {
 				return cases.Case{}, err
 			}
 			r.close()
@@ -60,18 +60,12 @@ func (s *Service) closeHere(ctx context.Context, by cases.Caller, id string, c c
 		if err != nil {
 			return closed, err
 		}
-		noted, err := s.notedFacts(r.ID)
+		noted, err := s.store.notedFacts(r.ID)
 		if len(noted) > 0 || slices.ContainsFunc(r.ownBases(), func(b *basis) bool { return !b.Ended }) {
 			err = notYetClosed()
 		}
 		return closed, err
 	})
-}
-
-func notYetClosed() error {
-	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum,
-		Msg:  "the case is closed here, but the ledger has not recorded that yet",
-		Hint: "the node retries by itself; repeat the request to see when it is done"}
 }
 
 func (r *record) close() {
@@ -161,8 +155,8 @@ func (s *Service) Withdraw(ctx context.Context, by cases.Caller, id string, w ca
 			if l.State != agreed {
 				continue
 			}
-			heard := exchange.Heard{By: w.Officer, LoggedIn: by.Portal}
-			if err := s.withdrawLine(ctx, r, l, heard); err != nil {
+			witness := exchange.Heard{By: w.Officer, LoggedIn: by.Portal}
+			if err := s.withdrawLine(ctx, r, l, witness); err != nil {
 				return cases.Case{}, err
 			}
 		}
@@ -173,7 +167,7 @@ func (s *Service) Withdraw(ctx context.Context, by cases.Caller, id string, w ca
 		return c, err
 	})
 	if err == nil {
-		c, err = s.joint.confirmAll(ctx, by, c)
+		c, err = s.confirmWithdrawals(ctx, by, c)
 	}
 	if err != nil {
 		return c, err
@@ -185,10 +179,10 @@ func (s *Service) Withdraw(ctx context.Context, by cases.Caller, id string, w ca
 	return c, nil
 }
 
-func (s *Service) withdrawLine(ctx context.Context, r *record, l line, heard exchange.Heard) error {
+func (s *Service) withdrawLine(ctx context.Context, r *record, l line, witness exchange.Heard) error {
 	if l.Recipient == r.Self {
 		b := r.basis(l.Basis)
-		if err := s.endConsent(ctx, r, b, l.Kind, heard); err != nil {
+		if err := s.endConsent(ctx, r, b, l.Kind, witness); err != nil {
 			return err
 		}
 		if b.narrows(l.Kind) || !b.Registered { // no event tells a restored case of these
@@ -196,8 +190,8 @@ func (s *Service) withdrawLine(ctx context.Context, r *record, l line, heard exc
 		}
 		return nil
 	}
-	if heard.By != "" || !heard.LoggedIn {
-		if err := s.party.RequireOfficer(ctx, "casework.Withdraw", heard.By); err != nil {
+	if witness.By != "" || !witness.LoggedIn {
+		if err := s.party.RequireOfficer(ctx, "casework.Withdraw", witness.By); err != nil {
 			return err
 		}
 	}
@@ -207,7 +201,7 @@ func (s *Service) withdrawLine(ctx context.Context, r *record, l line, heard exc
 
 // endConsent withdraws a consent of this department, or narrows it to the fields that are not sensitive.
 func (s *Service) endConsent(ctx context.Context, r *record, b *basis, kind cases.LineKind,
-	heard exchange.Heard) error {
+	witness exchange.Heard) error {
 	if b.Consent != nil {
 		if err := s.register(ctx, r, b); err != nil { // an earlier attempt may still be committed
 			return err
@@ -220,7 +214,7 @@ func (s *Service) endConsent(ctx context.Context, r *record, b *basis, kind case
 		}
 		// One that has ended, at the holder for example, cannot be narrowed, and the lead would ask for that forever.
 		if state := policy.AuthorityState(info.State); state == policy.StateWithdrawn || state == policy.StateInvalid ||
-			!s.party.Clock().Before(r.basisEnd(b)) {
+			!s.party.Clock().Before(r.basisExpiry(b)) {
 			kind = cases.MainLine
 		}
 	}
@@ -228,9 +222,9 @@ func (s *Service) endConsent(ctx context.Context, r *record, b *basis, kind case
 	switch {
 	case !b.Registered:
 	case b.narrows(kind):
-		_, err = s.cfg.Consents.Narrow(ctx, r.System, b.Authority, heard, exchange.Narrowing{Views: b.plainViews()})
+		_, err = s.cfg.Consents.Narrow(ctx, r.System, b.Authority, witness, exchange.Narrowing{Views: b.plainViews()})
 	default:
-		_, err = s.cfg.Consents.Withdraw(ctx, r.System, b.Authority, heard, "sheet-line")
+		_, err = s.cfg.Consents.Withdraw(ctx, r.System, b.Authority, witness, "sheet-line")
 	}
 	if err != nil {
 		return err
@@ -279,4 +273,26 @@ func (r *record) withdrawBasis(b *basis, kind cases.LineKind) {
 			r.emit(exchange.EventCaseChanged)
 		}
 	}
+}
+
+// confirmWithdrawals tries to bring a case's pending withdrawals into effect now, and returns the case as it is then.
+func (s *Service) confirmWithdrawals(ctx context.Context, by cases.Caller, c cases.Case) (cases.Case, error) {
+	if !slices.ContainsFunc(c.Steps, func(st cases.Step) bool { return st.WithdrawalPending }) {
+		return c, nil
+	}
+	r, err := s.store.get(by, c.ID)
+	if err != nil {
+		return c, err
+	}
+	s.joint.confirmAll(ctx, r)
+	return s.Case(ctx, by, c.ID)
+}
+
+// ErrPending is the cause of the error for a withdrawal or closing that is stored, and not yet in effect everywhere.
+var ErrPending = errors.New("the withdrawal is pending")
+
+func errPending(what string, dept exchange.Dept) error {
+	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Err: ErrPending,
+		Msg:  "the " + what + " is not in effect at " + string(dept) + " yet",
+		Hint: "the node retries by itself; repeat the request to see when it is done"}
 }

@@ -20,11 +20,9 @@ const (
 // markedResults is stored by position, so it may only grow at its end.
 func markedResults() []string { return []string{"", cases.Approved, cases.Rejected, cases.Withdrawn} }
 
-func unmarkedKey(id ledger.ID) []byte { return append([]byte(unmarkedPrefix), id[:]...) }
-
 // markClosed puts a case's closing on the ledger, unless that has been done.
 func (s *Service) markClosed(ctx context.Context, r *record) error {
-	if _, due, err := s.index.Get(unmarkedKey(r.ID)); err != nil || !due {
+	if due, err := s.store.awaitsMark(r.ID); err != nil || !due {
 		return err
 	}
 	mark := lifecycle.Mark{Topic: closedTopic, ID: r.ID}
@@ -34,29 +32,97 @@ func (s *Service) markClosed(ctx context.Context, r *record) error {
 	if err := s.party.Mark(ctx, mark); err != nil {
 		return err
 	}
-	return s.cfg.DB.Commit(s.index.Unset(unmarkedKey(r.ID)))
+	return s.store.noteMarked(r.ID)
 }
 
-// closeAgain closes a case that a restore has reopened, or deletes the draft that it was made from.
-func (s *Service) closeAgain(mark lifecycle.Mark) error {
-	defer s.lock(mark.ID)()
-	r, err := s.load(mark.ID)
+// replayClosing closes a case that a restore has reopened, or deletes the draft that it was made from.
+func (s *Service) replayClosing(mark lifecycle.Mark) error {
+	defer s.store.lock(mark.ID)()
+	r, err := s.store.load(mark.ID)
 	switch {
 	case exchange.Is(err, exchange.NotFound):
 		return nil
 	case err != nil || r.State == cases.Closed:
 		return err
 	case r.State == cases.Draft:
-		return s.delete(r)
+		return s.store.delete(r)
 	}
 	results := markedResults()
 	if i := int(mark.Value & (1<<resultBits - 1)); i > 0 && i < len(results) {
 		r.Decision = &decision{Result: results[i], At: mark.Value >> resultBits}
 	}
-	if err := s.joint.closeJoint(r); err != nil {
+	if err := s.joint.close(r); err != nil {
 		return err
 	}
 	r.close()
 	r.pending.closed = false // the ledger has its mark
-	return s.save(r, s.party.Clock())
+	return s.store.save(r, s.party.Clock())
+}
+
+// The withdrawal of another department's line is marked, because the ledger may show nothing of it yet. So is that of
+// a sensitive line, because the ledger does not say what a narrowing has removed. The mark's id is that of the consent
+// or the referral, and its value indexes markedLines.
+const lineTopic = "line"
+
+// markedLines is stored by position, so it may only grow at its end.
+func markedLines() []cases.LineKind {
+	return []cases.LineKind{cases.MainLine, cases.SensitiveLine, cases.ReferralLine}
+}
+
+// markLines puts the withdrawals of a case's lines on the ledger. The caller holds the lock, and saves the case.
+func (s *Service) markLines(ctx context.Context, r *record) error {
+	for len(r.Unmarked) > 0 {
+		l := r.Unmarked[0]
+		if err := s.withdrawScans(ctx, r, l); err != nil {
+			return err
+		}
+		mark := lifecycle.Mark{Topic: lineTopic, ID: r.markID(l), Value: int64(slices.Index(markedLines(), l.Kind))}
+		if err := s.party.Mark(ctx, mark); err != nil {
+			return err
+		}
+		r.Unmarked = r.Unmarked[1:]
+	}
+	return nil
+}
+
+// markID returns the id of a line's consent or referral, or the zero id if it has none.
+func (r *record) markID(l line) (id ledger.ID) {
+	if p := r.peer(l.Recipient); p != nil && l.Kind == cases.ReferralLine {
+		return p.Referral
+	}
+	if b := r.basis(l.Basis); b != nil {
+		id, _ = ledger.ParseID(b.Authority)
+	}
+	return id
+}
+
+// replayWithdrawal repeats the withdrawal of a line that a restore has undone.
+func (s *Service) replayWithdrawal(mark lifecycle.Mark) error {
+	kinds := markedLines()
+	if mark.Value < 0 || mark.Value >= int64(len(kinds)) {
+		return nil
+	}
+	id, found, err := s.store.byLine(kinds[mark.Value], mark.ID)
+	if err != nil || !found {
+		return err
+	}
+	return s.store.changeOpen(id, func(r *record) error {
+		for _, p := range r.People {
+			if p.Sheet == nil {
+				continue
+			}
+			marked := func(l *line) bool {
+				return l.State == agreed && l.Kind == kinds[mark.Value] && r.markID(*l) == mark.ID
+			}
+			switch l := find(p.Sheet.Lines, marked); {
+			case l == nil:
+			case l.Recipient == r.Self:
+				r.withdrawOwnBasis(r.basis(l.Basis), l.Kind)
+				return nil
+			default:
+				return s.joint.withdrawLine(r, *l)
+			}
+		}
+		return nil
+	})
 }

@@ -3,46 +3,67 @@ package casework
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/core/normalize"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 )
 
-// counterSystem, followed by a unit, is the calling system of that unit's counter. No configured name has a colon.
-const counterSystem = "counter:"
-
-// IsCounter reports whether a calling system is one of the console's counters.
-func IsCounter(system string) bool { return strings.HasPrefix(system, counterSystem) }
-
-// counterKey sorts a counter's newest case first.
-func counterKey(system string, id []byte) []byte {
-	key := []byte(counterPrefix + system + "\x00")
-	for _, b := range id {
-		key = append(key, ^b)
-	}
-	return key
+// Calls are the methods of casework.Service that a clerk's pages call directly, with the Caller of their Desk.
+type Calls interface {
+	Plan(ctx context.Context, by cases.Caller, p cases.Plan) (cases.Case, error)
+	Sheet(ctx context.Context, by cases.Caller, id, party string) ([]string, string, error)
+	Check(ctx context.Context, by cases.Caller, a cases.Application) error
+	KeepWitness(ctx context.Context, by cases.Caller, id string, statement []byte) error
+	Submit(ctx context.Context, by cases.Caller, a cases.Application) (cases.Case, error)
+	CheckName(ctx context.Context, by cases.Caller, id string, c cases.NameConfirmation) error
+	ConfirmName(ctx context.Context, by cases.Caller, id string, c cases.NameConfirmation, statements [2][]byte) error
+	Update(ctx context.Context, by cases.Caller, id string, u cases.Update) (cases.Case, error)
+	Report(ctx context.Context, by cases.Caller, id string, in cases.Report) (cases.Case, error)
+	Withdraw(ctx context.Context, by cases.Caller, id string, w cases.Withdrawal) (cases.Case, error)
+	Close(ctx context.Context, by cases.Caller, id string, c cases.Closing) (cases.Case, error)
 }
 
-func witnessKey(id ledger.ID) []byte { return append([]byte(witnessPrefix), id[:]...) }
+// CounterConfig is what a Counter needs. Every field is required.
+type CounterConfig struct {
+	Service *Service
+	Party   *party.Party
+	// Answered is the broker's, and returns a stored response that a calling system may still read.
+	Answered func(ctx context.Context, system, id string) (exchange.Answer, error)
+	// Audit records a clerk's read.
+	Audit func(ctx context.Context, v exchange.Viewing, subject string) error
+	// Duties reports whether the counter may request materials on a statutory duty.
+	Duties func() bool
+}
 
-// A Desk is the service as one clerk uses it. All clerks of a unit are the same Caller.
+// A Counter gives each clerk of a department their Desk. It is safe for concurrent use.
+type Counter struct{ cfg CounterConfig }
+
+// NewCounter returns a Counter.
+func NewCounter(cfg CounterConfig) *Counter { return &Counter{cfg} }
+
+// A Desk is the counter as one clerk uses it. All clerks of a unit are the same Caller.
 type Desk struct {
-	*Service
+	Calls
 	Caller cases.Caller
 	Clerk  authority.Ticket
+
+	cfg   CounterConfig
+	party *party.Party
+	store *Store
 }
 
 // Desk returns the desk of an operator who is serving.
-func (s *Service) Desk(ctx context.Context, o exchange.Operator, l lang.Language) (Desk, error) {
-	t, err := s.party.ActiveTicket(ctx, "casework.Desk", "/operator", o, false)
-	by := cases.Caller{System: counterSystem + string(t.Unit), Unit: t.Unit, Duties: s.cfg.CounterDuties(), Language: l}
-	return Desk{s, by, t}, err
+func (c *Counter) Desk(ctx context.Context, o exchange.Operator, l lang.Language) (Desk, error) {
+	cfg := c.cfg
+	t, err := cfg.Party.ActiveTicket(ctx, "casework.Desk", "/operator", o, false)
+	by := cases.Caller{System: counterSystem + string(t.Unit), Unit: t.Unit, Duties: cfg.Duties(), Language: l}
+	return Desk{Calls: cfg.Service, Caller: by, Clerk: t, cfg: cfg, party: cfg.Party, store: cfg.Service.Store()}, err
 }
 
 // Colleagues lists who can sign as the clerk's witness, or else as their supervisor.
@@ -69,48 +90,4 @@ func (d Desk) Colleagues(ctx context.Context, supervising bool) (list []authorit
 func (d Desk) Subject(typed exchange.Subject) (exchange.Subject, bool) {
 	s := normalize.Subject(typed, d.party.Population)
 	return s, s.Check(d.party.PopulationOf(s)) == nil
-}
-
-// Check returns the error that submitting a draft would give, so that nobody is asked to sign in vain.
-func (d Desk) Check(ctx context.Context, a cases.Application) error {
-	_, err := d.change(ctx, d.Caller, a.Plan, func(r *record) (cases.Case, error) {
-		return cases.Case{}, d.check(ctx, r, a)
-	})
-	return err
-}
-
-func (d Desk) check(ctx context.Context, r *record, a cases.Application) (err error) {
-	if r.Extends == nil {
-		_, err = d.unusedNumber(r.Number)
-	} else if c, missing := d.owned(d.Caller, r.Extends.ID); missing != nil {
-		err = missing
-	} else {
-		err = d.checkUnchanged(ctx, c, r)
-	}
-	if err != nil {
-		return err
-	}
-	law, err := d.party.Law(ctx)
-	if err != nil {
-		return err
-	}
-	if err := d.apply(ctx, r, law, a); err != nil {
-		return err
-	}
-	if err := r.checkDuties(d.Caller, ""); err != nil {
-		return err
-	}
-	return d.checkScans(r, a.Sheets)
-}
-
-// KeepWitness stores the signed statement of a draft's witness for as long as the case.
-func (d Desk) KeepWitness(ctx context.Context, id string, statement []byte) error {
-	_, err := d.change(ctx, d.Caller, id, func(r *record) (cases.Case, error) {
-		sealed, err := d.party.Keys.SealLocal("witness", r.ID[:], statement)
-		if err == nil && r.State == cases.Draft {
-			err = d.cfg.DB.Commit(d.index.Set(witnessKey(r.ID), sealed))
-		}
-		return cases.Case{}, err
-	})
-	return err
 }

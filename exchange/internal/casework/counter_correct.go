@@ -25,7 +25,7 @@ func (d Desk) Entered(ctx context.Context, id string) (cases.Plan, error) {
 	if r.State == cases.Draft { // a number can be submitted only once
 		p.Case = r.Number
 	}
-	if end := time.Unix(r.NotAfter, 0); len(r.Extensions) == 0 && end.Before(r.consentsEnd(law, time.Time{})) {
+	if end := time.Unix(r.NotAfter, 0); len(r.Extensions) == 0 && end.Before(r.consentsExpiry(law, time.Time{})) {
 		p.NotAfter = end
 	}
 	for _, party := range r.People {
@@ -48,7 +48,7 @@ func (d Desk) Entered(ctx context.Context, id string) (cases.Plan, error) {
 }
 
 func (d Desk) correctable(id string) (*record, error) {
-	r, err := d.get(d.Caller, id)
+	r, err := d.store.get(d.Caller, id)
 	if err == nil && (r.System != d.Caller.System || r.State == cases.Closed || r.Extends != nil) {
 		err = noCase()
 	}
@@ -62,12 +62,7 @@ func (d Desk) Correct(ctx context.Context, id string, p cases.Plan) (cases.Case,
 	if err != nil {
 		return cases.Case{}, err
 	}
-	r, err := d.newDraft(ctx, d.Caller, p)
-	if err != nil {
-		return cases.Case{}, err
-	}
-	r.keepEntries(old)
-	draft, err := d.finishPlan(ctx, d.Caller, r, p)
+	draft, err := d.cfg.Service.Replan(ctx, d.Caller, p, old)
 	if err != nil {
 		return cases.Case{}, err
 	}
@@ -79,30 +74,6 @@ func (d Desk) Correct(ctx context.Context, id string, p cases.Plan) (cases.Case,
 }
 
 func (d Desk) isClosed(r *record) bool {
-	stored, err := d.load(r.ID)
+	stored, err := d.store.load(r.ID)
 	return err == nil && stored.State == cases.Closed
-}
-
-// keepEntries copies what people have handed in or stated. It leaves out what came from a register under a number
-// that has now changed, and any value that amends a response, since the new case does not have that response.
-func (r *record) keepEntries(old *record) {
-	for _, was := range old.Needs {
-		n := r.need(was.ref())
-		if n == nil || was.Status != cases.Supplied {
-			continue
-		}
-		sameNumber := r.person(n.Party).Subject.Same(old.person(n.Party).Subject)
-		if origin := r.spec(n.ID).Origin; sameNumber || origin == matter.Upload || origin == matter.Declared {
-			n.set(cases.Supplied, "")
-			n.Reason = was.Reason
-			n.Values = was.Values
-		}
-	}
-	for _, v := range old.Form {
-		source := old.need(cases.Ref{Party: v.Party, Need: old.field(v.Party, v.Field).Need})
-		amends := source != nil && source.Exchange != "" && source.Status != cases.Denied
-		if r.field(v.Party, v.Field) != nil && !amends {
-			r.Form = append(r.Form, v)
-		}
-	}
 }

@@ -23,9 +23,9 @@ func (d Desk) DutyRules(ctx context.Context, items []exchange.CatalogueItem) (li
 		return nil, nil
 	}
 	err = d.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		words, err := d.party.Reader.Words(v)
+		vocabulary, err := d.party.Reader.Words(v)
 		for _, item := range items {
-			held, _ := d.party.Reader.RulesOf(v, item.Holder, item.Item, words) // a broken bundle permits nothing
+			held, _ := d.party.Reader.RulesOf(v, item.Holder, item.Item, vocabulary) // a broken bundle permits nothing
 			for _, r := range held {
 				to := find(r.To, func(to *policy.Recipient) bool { return to.Dept == d.party.Self })
 				inForce := !v.Now().Before(r.NotBefore) && v.Now().Before(r.NotAfter)

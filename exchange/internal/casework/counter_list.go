@@ -3,7 +3,6 @@ package casework
 import (
 	"bytes"
 	"context"
-	"math"
 	"slices"
 
 	"xinqiao/exchange"
@@ -25,11 +24,6 @@ type Listed struct {
 	Decision  *cases.Decision
 }
 
-// List is Find without the clerks' names.
-func (d Desk) List(search, cursor string) (list []Listed, next string, err error) {
-	return d.Find(context.Background(), search, cursor, nil) // Audit has its own timeout
-}
-
 // Find returns a page of the counter's cases, newest first, and the cursor of the next. A search is an audited read.
 // It takes a case's number in any spelling, the identifier of one of its parties, or a full name. A name finds the
 // cases of the parties who have it, and those of namesakes, the clerks who have it.
@@ -42,7 +36,7 @@ func (d Desk) Find(ctx context.Context, search, cursor string, namesakes []excha
 	if err != nil {
 		return nil, "", err
 	}
-	found, err := d.cited(exchange.Case(search))
+	found, err := d.store.cited(exchange.Case(search))
 	if err != nil {
 		return nil, "", err
 	}
@@ -50,7 +44,7 @@ func (d Desk) Find(ctx context.Context, search, cursor string, namesakes []excha
 		return r.Number.Key() == exchange.Case(search).Key()
 	})...)
 	if len(found) > 0 {
-		read := d.searchViewing(len(found))
+		read := d.searchRead(len(found))
 		read.For["case"] = string(found[0].Number)
 		list, err = d.audited(ctx, found, read, "")
 		return list, "", err
@@ -63,21 +57,17 @@ func (d Desk) Find(ctx context.Context, search, cursor string, namesakes []excha
 	if len(found) == 0 && who.Document == "" && !d.party.Population.Has(who.ID) {
 		return d.findName(ctx, search, cursor, namesakes)
 	}
-	list, err = d.audited(ctx, found, d.searchViewing(len(found)), who.Key())
+	list, err = d.audited(ctx, found, d.searchRead(len(found)), who.Key())
 	return list, "", err
 }
 
 // casesOf returns the submitted cases in which somebody is a party.
 func (d Desk) casesOf(who exchange.Subject) ([]*record, error) {
-	key, err := d.personKey(who)
+	ids, err := d.store.byPerson(who)
 	if err != nil {
 		return nil, err
 	}
-	ids, err := d.scan(key, key, math.MaxInt)
-	if err != nil {
-		return nil, err
-	}
-	return d.loadAll(ids)
+	return d.store.loadAll(ids)
 }
 
 type draftList []*record
@@ -88,14 +78,13 @@ func (drafts draftList) matching(matches func(*record) bool) []*record {
 
 // drafts returns the counter's drafts. They are not indexed, but they expire soon, so they are among its newest cases.
 func (d Desk) drafts() (drafts draftList, err error) {
-	prefix := counterKey(d.Caller.System, nil)
-	ids, err := d.scan(prefix, prefix, maxScanned)
+	ids, err := d.store.atCounter(d.Caller.System, nil, maxScanned)
 	if err != nil {
 		return nil, err
 	}
 	oldest := d.party.Clock().Add(-draftLife).Unix()
 	for _, id := range ids {
-		switch r, err := d.load(id); {
+		switch r, err := d.store.load(id); {
 		case exchange.Is(err, exchange.NotFound):
 		case err != nil:
 			return nil, err
@@ -129,7 +118,7 @@ func (d Desk) findName(ctx context.Context, name, cursor string, namesakes []exc
 		found[""] = len(list)
 	}
 	for subject, count := range found {
-		if err := d.cfg.Audit(ctx, d.searchViewing(count), subject); err != nil {
+		if err := d.cfg.Audit(ctx, d.searchRead(count), subject); err != nil {
 			return nil, "", err
 		}
 	}
@@ -138,17 +127,16 @@ func (d Desk) findName(ctx context.Context, name, cursor string, namesakes []exc
 
 // page lists the cases that match, among at most limit from a cursor on. It may be short although there is a next one.
 func (d Desk) page(cursor string, limit int, matches func(*record) bool) (list []Listed, next string, err error) {
-	prefix := counterKey(d.Caller.System, nil)
-	from := prefix
+	var from []byte
 	if id, err := ledger.ParseID(cursor); err == nil {
-		from = counterKey(d.Caller.System, id[:])
+		from = id[:]
 	}
-	ids, err := d.scan(prefix, from, limit+1)
+	ids, err := d.store.atCounter(d.Caller.System, from, limit+1)
 	for i, id := range ids {
 		if len(list) == counterPage || i == limit {
 			return list, id.String(), err
 		}
-		r, err := d.owned(d.Caller, id)
+		r, err := d.store.owned(d.Caller, id)
 		if err != nil && !exchange.Is(err, exchange.NotFound) {
 			return nil, "", err
 		}
@@ -179,8 +167,8 @@ func (d Desk) listed(r *record) Listed {
 		r.Decision.report()}
 }
 
-func (d Desk) searchViewing(results int) exchange.Viewing {
-	read := viewing("search", d.Caller.System, d.Clerk.Operator)
+func (d Desk) searchRead(results int) exchange.Viewing {
+	read := auditedRead("search", d.Caller.System, d.Clerk.Operator)
 	read.Entries = results
 	return read
 }

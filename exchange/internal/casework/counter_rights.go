@@ -2,7 +2,6 @@ package casework
 
 import (
 	"context"
-	"slices"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
@@ -11,51 +10,12 @@ import (
 // withheld is the status, in a View, of a need whose response the clerk may not read.
 const withheld cases.Status = "withheld"
 
-// viewing returns the audited read of an officer who works through a calling system.
-func viewing(action, system string, by exchange.Operator) exchange.Viewing {
-	return exchange.Viewing{Action: action, Entries: 1, Sight: exchange.BySystem, By: system,
-		For: map[string]string{exchange.LookedBy: string(by)}}
-}
-
-// onDuty reports whether this department is still to request a need on a statutory duty.
-func (r *record) onDuty(n *need) bool {
-	return n.requested() && r.spec(n.ID).Basis == exchange.BasisStatutoryDuty && r.obtainer(n.ID) == r.Self
-}
-
-// dropCounterDuties has people bring what a counter may not request.
-func (r *record) dropCounterDuties(by cases.Caller) {
-	for i := range r.Needs {
-		if n := &r.Needs[i]; IsCounter(by.System) && !by.Duties && r.onDuty(n) {
-			n.set(cases.MustBring, dutySwitchedOff)
-		}
-	}
-}
-
-// checkCounterDuties refuses a counter's call that starts a request on a statutory duty, unless the department permits
-// that and the case has a witness.
-func (s *Service) checkCounterDuties(r *record, by cases.Caller, started func(*need) bool) error {
-	if !IsCounter(by.System) || find(r.Needs, func(n *need) bool { return r.onDuty(n) && started(n) }) == nil {
-		return nil
-	}
-	_, witnessed, err := s.index.Get(witnessKey(r.ID))
-	witnessed = witnessed || slices.ContainsFunc(r.Extensions, func(e extension) bool { return e.Witness != nil })
-	if err == nil && (!witnessed || !by.Duties) {
-		return dutyRefused()
-	}
-	return err
-}
-
-func dutyRefused() error {
-	return invalid("/duties", "take paper, or plan a new case",
-		"statutory duties are switched off at the counter, or this case has no witness")
-}
-
 // withhold removes from got the responses that the clerk may not read, and returns their needs. Their statuses must be
 // hidden too, also in a closed case: "no record" is the whole material.
-func (d Desk) withhold(ctx context.Context, r *record, got *answers) (hidden []cases.Ref, err error) {
+func (d Desk) withhold(ctx context.Context, r *record, got *responses) (hidden []cases.Ref, err error) {
 	for i := range r.Needs {
 		n := &r.Needs[i]
-		if !n.answered() {
+		if !n.hasResponse() {
 			continue
 		}
 		ok, err := d.mayRead(ctx, r, n, got.of(n))
@@ -72,7 +32,7 @@ func (d Desk) withhold(ctx context.Context, r *record, got *answers) (hidden []c
 
 // permittedFields leaves out the fields that were prefilled from a response that the clerk may not read. An amended
 // value reveals that response, even after it has become invalid.
-func (d Desk) permittedFields(ctx context.Context, r *record, got *answers, form []cases.FormField) (
+func (d Desk) permittedFields(ctx context.Context, r *record, got *responses, form []cases.FormField) (
 	[]cases.FormField, error) {
 	var list []cases.FormField
 	for _, f := range form {
@@ -99,7 +59,7 @@ func (d Desk) recordView(ctx context.Context, r *record, shown []cases.Need) err
 			subjects = union(subjects, r.person(n.Party).Subject.Key())
 		}
 	}
-	read := viewing("show", d.Caller.System, d.Clerk.Operator)
+	read := auditedRead("show", d.Caller.System, d.Clerk.Operator)
 	read.For["case"] = string(r.Number)
 	if len(subjects) == 0 {
 		return d.cfg.Audit(ctx, read, "")
@@ -109,18 +69,18 @@ func (d Desk) recordView(ctx context.Context, r *record, shown []cases.Need) err
 
 // AdmitDownload checks that the clerk may download the files of a response, and records that they do.
 func (d Desk) AdmitDownload(ctx context.Context, response string) error {
-	if _, err := d.cfg.Exchanges.Answered(ctx, d.Caller.System, response); err != nil {
+	if _, err := d.cfg.Answered(ctx, d.Caller.System, response); err != nil {
 		return err
 	}
-	id, _, err := d.lookUp([]byte(refPrefix + response))
+	id, _, err := d.store.byRef(response)
 	if err != nil {
 		return err
 	}
-	r, err := d.owned(d.Caller, id)
+	r, err := d.store.owned(d.Caller, id)
 	if err != nil {
 		return err
 	}
-	got, err := d.read(ctx, r)
+	got, err := d.cfg.Service.read(ctx, r)
 	if err == nil {
 		_, err = d.withhold(ctx, r, got)
 	}
@@ -132,7 +92,7 @@ func (d Desk) AdmitDownload(ctx context.Context, response string) error {
 		return &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope,
 			Msg: "the material is no longer valid, waits for a name check, or is not shared with the clerk's role"}
 	}
-	v := viewing("export", d.Caller.System, d.Clerk.Operator)
+	v := auditedRead("export", d.Caller.System, d.Clerk.Operator)
 	v.For["case"] = string(r.Number)
 	v.For["item"] = string(r.spec(n.ID).Item)
 	return d.cfg.Audit(ctx, v, r.person(n.Party).Subject.Key())

@@ -76,13 +76,13 @@ func (d Desk) rulesAtDelivery(r *record, n *need, a *exchange.Answer) (needRules
 }
 
 func (d Desk) rulesFor(v *ledger.View, r *record, n *need) (needRules, error) {
-	words, err := d.party.Reader.Words(v)
+	vocabulary, err := d.party.Reader.Words(v)
 	if err != nil {
 		return needRules{}, err
 	}
 	// A bundle that does not open permits nothing.
-	held, _ := d.party.Reader.RulesOf(v, n.Holder, r.spec(n.ID).Item, words)
-	own, _ := d.party.Reader.Bundle(v, v.Fact(ledger.FactRestrictions, string(r.Self)), words)
+	held, _ := d.party.Reader.RulesOf(v, n.Holder, r.spec(n.ID).Item, vocabulary)
+	own, _ := d.party.Reader.Bundle(v, v.Fact(ledger.FactRestrictions, string(r.Self)), vocabulary)
 	rules := needRules{own: own.Restrictions}
 	for _, rule := range held {
 		to := find(rule.To, func(to *policy.Recipient) bool { return to.Dept == r.Self })
@@ -109,7 +109,7 @@ func (r *record) opens(rule policy.Rule, n *need, now time.Time) bool {
 		}
 	}
 	for name, value := range q.Params {
-		if !rule.PermitsParam(name, value, r.askedOn(n)) {
+		if !rule.PermitsParam(name, value, r.requestedOn(n)) {
 			return false
 		}
 	}

@@ -43,7 +43,7 @@ func TestCounterDutiesNeedWitnessAndPermission(t *testing.T) {
 	if s.checkCounterDuties(&r, on, all) == nil {
 		t.Error("a duty without a witness is permitted")
 	}
-	if err := s.cfg.DB.Commit(s.index.Set(witnessKey(r.ID), []byte("statement"))); err != nil {
+	if err := s.store.keepWitness(r.ID, []byte("statement")); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.checkCounterDuties(&r, on, all); err != nil {
@@ -69,18 +69,18 @@ func TestCounterListsItsCasesNewestFirst(t *testing.T) {
 			r.System, want = counterSystem, slices.Insert(want, 0, r.ID.String())
 		}
 		id := r.ID
-		stored, err := s.cases.Set(id[:], r.expiry(), r)
+		stored, err := s.store.cases.Set(id[:], r.expiry(), r)
 		if err != nil {
 			t.Fatal(err)
 		}
-		changes = append(changes, stored, s.index.Set(counterKey(r.System, id[:]), id[:]))
+		changes = append(changes, stored, s.store.index.Set(counterKey(r.System, id[:]), id[:]))
 	}
-	if err := errors.Join(s.cfg.DB.Commit(changes...), s.delete(&r)); err != nil {
+	if err := errors.Join(s.cfg.DB.Commit(changes...), s.store.delete(&r)); err != nil {
 		t.Fatal(err)
 	}
-	desk := Desk{Service: s, Caller: cases.Caller{System: counterSystem, Unit: r.Unit}}
-	first, cursor, err := desk.List("", "")
-	second, end, secondErr := desk.List("", cursor)
+	desk := Desk{party: s.party, store: s.store, Caller: cases.Caller{System: counterSystem, Unit: r.Unit}}
+	first, cursor, err := desk.Find(t.Context(), "", "", nil)
+	second, end, secondErr := desk.Find(t.Context(), "", cursor, nil)
 	for _, c := range slices.Concat(first, second) {
 		got = append(got, c.ID)
 	}
@@ -89,7 +89,7 @@ func TestCounterListsItsCasesNewestFirst(t *testing.T) {
 	}
 
 	var audited []string
-	s.cfg.Audit = func(_ context.Context, _ exchange.Viewing, subject string) error {
+	desk.cfg.Audit = func(_ context.Context, _ exchange.Viewing, subject string) error {
 		audited = append(audited, subject)
 		return nil
 	}

@@ -47,7 +47,7 @@ type MaterialView struct {
 
 // View returns one of the counter's own cases. A referral from another department is none.
 func (d Desk) View(ctx context.Context, id string) (View, error) {
-	r, err := d.get(d.Caller, id)
+	r, err := d.store.get(d.Caller, id)
 	if err != nil {
 		return View{}, err
 	} else if r.System != d.Caller.System {
@@ -67,7 +67,7 @@ func (d Desk) View(ctx context.Context, id string) (View, error) {
 		return v, err
 	}
 	r.Lang = d.Caller.Language // r is not saved
-	w, err := d.sheetWriter(ctx, r)
+	w, err := d.cfg.Service.sheetWriter(ctx, r)
 	if err != nil {
 		return v, err
 	}
@@ -108,7 +108,7 @@ func (d Desk) View(ctx context.Context, id string) (View, error) {
 
 // permitted reports a case without the materials that the clerk may not read, or the form values that come from them.
 func (d Desk) permitted(ctx context.Context, r *record) (cases.Case, error) {
-	got, err := d.read(ctx, r)
+	got, err := d.cfg.Service.read(ctx, r)
 	if err != nil {
 		return cases.Case{}, err
 	}
@@ -116,7 +116,7 @@ func (d Desk) permitted(ctx context.Context, r *record) (cases.Case, error) {
 	if err != nil {
 		return cases.Case{}, err
 	}
-	c, err := d.report(ctx, r, got, d.Caller.Language)
+	c, err := d.cfg.Service.describe(ctx, r, got, d.Caller.Language)
 	if err != nil {
 		return cases.Case{}, err
 	}
@@ -128,4 +128,20 @@ func (d Desk) permitted(ctx context.Context, r *record) (cases.Case, error) {
 	}
 	c.Form, err = d.permittedFields(ctx, r, got, c.Form)
 	return c, err
+}
+
+// Filing returns the responses of one of the counter's open cases that the clerk's role may read.
+func (d Desk) Filing(ctx context.Context, id string) (Filing, error) {
+	r, err := d.store.get(d.Caller, id)
+	if err != nil {
+		return Filing{}, err
+	} else if r.System != d.Caller.System {
+		return Filing{}, noCase()
+	}
+	f, err := d.cfg.Service.filing(ctx, r, func(n *need, a *exchange.Answer) (bool, error) {
+		return d.mayRead(ctx, r, n,
+			a)
+	})
+	f.Reader = auditedRead("export", d.Caller.System, d.Clerk.Operator)
+	return f, err
 }

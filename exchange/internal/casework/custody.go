@@ -133,11 +133,11 @@ func (s *Service) needOf(ref string) (*record, *need, error) {
 // openCaseWith returns the open case that has a response, a task or a legal basis, or nil. It takes no lock, since the
 // broker calls it while the case is locked.
 func (s *Service) openCaseWith(ref string) (*record, error) {
-	id, used, err := s.lookUp([]byte(refPrefix + ref))
+	id, used, err := s.store.byRef(ref)
 	if err != nil || !used {
 		return nil, err
 	}
-	r, known, err := s.cases.Get(id[:])
+	r, known, err := s.store.cases.Get(id[:])
 	if err != nil || !known || r.State != cases.Open {
 		return nil, err
 	}

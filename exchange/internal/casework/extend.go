@@ -20,15 +20,6 @@ type extension struct {
 	Witness   []byte    `cbor:"3,keyasint,omitempty"` // the statement at a counter, sealed under Plan
 }
 
-// resolve returns the case that a submitted draft has extended, or else id.
-func (s *Service) resolve(id ledger.ID) (ledger.ID, error) {
-	target, found, err := s.lookUp([]byte(planPrefix + string(id[:])))
-	if !found {
-		return id, err
-	}
-	return target, err
-}
-
 func (r *record) hasSubmission(digest gm.Digest) bool {
 	return r.Submitted == digest ||
 		slices.ContainsFunc(r.Extensions, func(e extension) bool { return e.Submitted == digest })
@@ -82,21 +73,21 @@ func (s *Service) storeExtension(ctx context.Context, r, draft *record, by cases
 	for _, p := range r.Peers {
 		r.forwardExtension(draft, p.Dept)
 	}
-	witness, _, err := s.index.Get(witnessKey(draft.ID))
+	witness, _, err := s.store.witness(draft.ID)
 	if err != nil {
 		return err
 	}
 	r.Extensions = append(r.Extensions, extension{Plan: draft.ID, Submitted: draft.Submitted, Witness: witness})
-	scans, err := s.indexScans(*r)
+	scans, err := s.store.indexScans(*r)
 	if err != nil {
 		return err
 	}
-	deleted, err := s.deletion(draft)
+	deleted, err := s.store.deletion(draft)
 	if err != nil {
 		return err
 	}
-	job := s.due.Enqueue(r.ID[:], s.party.Clock().Add(firstPause))
-	return s.commit(r, append(slices.Concat(scans, deleted), job)...)
+	job := s.store.due.Enqueue(r.ID[:], s.party.Clock().Add(firstPause))
+	return s.store.commit(r, append(slices.Concat(scans, deleted), job)...)
 }
 
 // renew puts the needs of an extension on its legal bases, to be requested again: a response cannot outlast the basis
@@ -211,5 +202,5 @@ func (j *Joint) receiveExtension(ctx context.Context, r *record, f *referral) er
 		spec := r.spec(n.ID)
 		return spec.Basis == exchange.BasisStatutoryDuty && r.need(n.ref()).Basis == "" && r.step(spec.Step).accepted()
 	})
-	return j.service.renew(ctx, r, next)
+	return j.local.Renew(ctx, r, next)
 }

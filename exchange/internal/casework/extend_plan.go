@@ -27,7 +27,7 @@ func (s *Service) newExtension(ctx context.Context, by cases.Caller, p cases.Pla
 		return nil, invalid("/extends", "send only lang, notAfter and deposits with it",
 			"an extension has the matter, number, parties and steps of its case")
 	}
-	c, err := s.get(by, p.Extends)
+	c, err := s.store.get(by, p.Extends)
 	if err == nil {
 		err = s.planNameChecks(ctx, c)
 	}
@@ -59,7 +59,7 @@ func (s *Service) newExtension(ctx context.Context, by cases.Caller, p cases.Pla
 			n.set(cases.Waiting, notSubmitted)
 		}
 	}
-	return r, s.planEnd(ctx, r, p.NotAfter)
+	return r, s.planExpiry(ctx, r, p.NotAfter)
 }
 
 func (s *Service) checkExtensible(c *record) error {

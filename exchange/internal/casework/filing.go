@@ -19,7 +19,7 @@ type Filing struct {
 
 // Filing returns the responses of an open case that a calling system may read.
 func (s *Service) Filing(ctx context.Context, by cases.Caller, id string) (Filing, error) {
-	r, err := s.get(by, id)
+	r, err := s.store.get(by, id)
 	if err != nil {
 		return Filing{}, err
 	}
@@ -28,19 +28,6 @@ func (s *Service) Filing(ctx context.Context, by cases.Caller, id string) (Filin
 		return !locked, err
 	})
 	f.Reader = exchange.Viewing{Sight: exchange.BySystem, By: by.System}
-	return f, err
-}
-
-// Filing returns the responses of one of the counter's open cases that the clerk's role may read.
-func (d Desk) Filing(ctx context.Context, id string) (Filing, error) {
-	r, err := d.get(d.Caller, id)
-	if err != nil {
-		return Filing{}, err
-	} else if r.System != d.Caller.System {
-		return Filing{}, noCase()
-	}
-	f, err := d.filing(ctx, r, func(n *need, a *exchange.Answer) (bool, error) { return d.mayRead(ctx, r, n, a) })
-	f.Reader = viewing("export", d.Caller.System, d.Clerk.Operator)
 	return f, err
 }
 

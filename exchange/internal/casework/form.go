@@ -69,7 +69,7 @@ func (r *record) enter(values []cases.FormValue) error {
 }
 
 // form returns the prefilled form. It depends only on the case and the released values.
-func (r *record) form(got *answers, l lang.Language) []cases.FormField {
+func (r *record) form(got *responses, l lang.Language) []cases.FormField {
 	list := []cases.FormField{}
 	for _, p := range r.People {
 		for i := range r.Matter.Form {

@@ -46,7 +46,7 @@ func sample() (record, message) {
 		Anchor: &anchor{Links: 1, Index: 16, Position: 17, Size: 18, Path: []gm.Digest{{19}}}}
 	m := message{Suite: gm.Suite, To: "gongan", Referral: ledger.ID{14}, Number: 1, Steps: r.Steps, Form: r.Form,
 		Close:    true,
-		News:     &news{Step: "registration", State: cases.Decided, Result: cases.Rejected, Reason: "why"},
+		News:     &stepReport{Step: "registration", State: cases.Decided, Result: cases.Rejected, Reason: "why"},
 		Withdraw: &lineRef{Basis: "b", Kind: cases.MainLine},
 		Refer: &referral{Salt: gm.Digest{20}, Matter: "000723004000", Version: 1, Number: "WJ-1", Lang: "zh-CN",
 			Created:  2,

@@ -102,7 +102,7 @@ func (j *Joint) Anchor(ctx context.Context) error {
 	}
 	tree, lengths := merkle.New(j.party.Engine), make([]int, len(ids))
 	for i, id := range ids {
-		r, err := j.service.load(id)
+		r, err := j.store.load(id)
 		if err != nil {
 			return err
 		}
@@ -142,14 +142,14 @@ func (j *Joint) recordProgress(ctx context.Context, root gm.Digest) (index uint6
 }
 
 func (j *Joint) keepAnchor(id ledger.ID, a anchor) error {
-	defer j.service.lock(id)()
-	r, err := j.service.load(id)
+	defer j.store.lock(id)()
+	r, err := j.store.load(id)
 	if err != nil {
 		return err
 	}
 	r.Anchor = &a
 	if len(r.History) > a.Links {
-		return j.service.commit(r, j.unanchored.Set(id[:], j.party.Clock()))
+		return j.store.commit(r, j.unanchored.Set(id[:], j.party.Clock()))
 	}
-	return j.service.commit(r, j.unanchored.Unset(id[:]))
+	return j.store.commit(r, j.unanchored.Unset(id[:]))
 }

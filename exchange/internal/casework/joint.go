@@ -9,18 +9,69 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/ledger"
+	"xinqiao/policy/matter"
+	"xinqiao/policy/profile"
 )
 
-// Joint is the part of a Service that deals with the other departments of its joint cases. It is safe for concurrent
-// use.
+// Local is what joint cases need from the handling of this department's own part of a case. Apart from Advance, these
+// functions do not save the record.
+type Local struct {
+	// Advance does what is left to do in a locked case, and saves it.
+	Advance func(context.Context, *record) (*responses, error)
+	// Renew puts the needs of the extension next on its legal bases, to be requested again.
+	Renew func(ctx context.Context, r, next *record) error
+	// EndConsent withdraws a consent of this department, or narrows it to the fields that are not sensitive.
+	EndConsent func(context.Context, *record, *basis, cases.LineKind, exchange.Heard) error
+	// CheckScans refuses a consent whose scan has been withdrawn at this department.
+	CheckScans func(context.Context, *record, *basis) error
+	// CheckSupport refuses the approval of a step, or of all if step is empty, that the materials do not support.
+	CheckSupport func(ctx context.Context, r *record, step string) error
+	// IsCorrected reports whether a need's response was corrected or recalled. The response may be nil.
+	IsCorrected func(context.Context, *need, *exchange.Answer) (bool, error)
+	// PlanNameChecks notes which needs can compare each party's name, unless that has been done.
+	PlanNameChecks func(context.Context, *record) error
+	// ConfirmName applies the confirmation of a party's name.
+	ConfirmName func(ctx context.Context, r *record, party string, result nameResult) error
+	// FollowRejections acts once on each name that a holder has not accepted.
+	FollowRejections func(context.Context, *record) error
+}
+
+// Definitions looks up published matters.
+type Definitions interface {
+	Definitions(ctx context.Context) ([]matter.Definition, error)
+	DefinitionAt(ctx context.Context, m exchange.Matter, lead exchange.Dept, version uint32) (matter.Definition, error)
+}
+
+// jointConfig is what a Coordinator needs. Every field is required.
+type jointConfig struct {
+	Party    *party.Party
+	DB       *records.DB
+	Store    *Store
+	Consents *consent.Manager
+	Matters  Definitions
+	Local    Local
+	// Send carries a sealed message to another department's node.
+	Send func(ctx context.Context, to exchange.Dept, message []byte) error
+	// Call carries a call to another department's node.
+	Call func(ctx context.Context, to exchange.Dept, call []byte) error
+	// Relied is broker.Relied.
+	Relied func(ctx context.Context, response string) (exchange.Answer, error)
+	// KeptUntil returns until when the record of a case that was opened at a time is kept.
+	KeptUntil func(law profile.Profile, at time.Time) time.Time
+}
+
+// A Joint deals with the other departments of one department's joint cases. It is safe for concurrent use.
 type Joint struct {
-	cfg     Config
-	party   *party.Party
-	service *Service
+	cfg   jointConfig
+	party *party.Party
+	store *Store
+	local Local
 
 	unanchored records.Ordered[time.Time]
 	unsent     jobs.Queue[records.Stamp] // by case and label
@@ -33,19 +84,20 @@ const (
 	sendMessages       task = ""
 	confirmWithdrawals task = " withdrawals"
 	// These two concern all cases with the department. Their jobs have the zero id.
-	announceRestore task = " restore"
-	resendMessages  task = " resend"
+	notifyRestore  task = " restore"
+	resendMessages task = " resend"
 )
 
 // jobsPerRun keeps a backlog for one department from delaying the messages for the others.
 const jobsPerRun = 200
 
-func newJoint(s *Service) *Joint {
-	db := s.cfg.DB
+// newJoint returns a Coordinator, declares its tables, and has the store commit its jobs.
+func newJoint(cfg jointConfig) *Joint {
+	db := cfg.DB
 	unsent := records.NewPlain(db, "jointdue", records.Stamps(), records.UntilDone, records.Kept)
-	return &Joint{cfg: s.cfg, party: s.party, service: s,
+	j := &Joint{cfg: cfg, party: cfg.Party, store: cfg.Store, local: cfg.Local,
 		unanchored: records.ByTime(records.NewPlain(db, "joint", records.Times(), records.UntilDone, records.Kept)),
-		unsent: jobs.NewQueue(unsent, s.party.Clock, jobs.Options[records.Stamp]{
+		unsent: jobs.NewQueue(unsent, cfg.Party.Clock, jobs.Options[records.Stamp]{
 			Valid:   func(j jobs.Job[records.Stamp]) bool { return len(j.Key) > len(ledger.ID{}) },
 			Due:     func(j jobs.Job[records.Stamp]) time.Time { return j.Value.At },
 			Group:   func(j jobs.Job[records.Stamp]) string { return j.Value.Label },
@@ -54,7 +106,12 @@ func newJoint(s *Service) *Joint {
 			Quiet: func(err error) bool { return party.IsTransient(err) || isCaseConflict(err) },
 		}),
 	}
+	cfg.Store.Joint = j
+	return j
 }
+
+// QueueStats describes the queue of messages and withdrawals.
+func (j *Joint) QueueStats() jobs.Stats { return j.unsent.Stats() }
 
 func (j *Joint) run(ctx context.Context) {
 	var wg sync.WaitGroup
@@ -110,7 +167,7 @@ func (j *Joint) do(ctx context.Context, id ledger.ID, dept exchange.Dept, t task
 	switch t {
 	case confirmWithdrawals:
 		return j.confirm(ctx, id, dept)
-	case announceRestore, resendMessages:
+	case notifyRestore, resendMessages:
 		return j.resync(ctx, dept, t)
 	}
 	return j.deliver(ctx, id, dept)

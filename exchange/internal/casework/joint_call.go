@@ -31,7 +31,7 @@ func (j *Joint) call(ctx context.Context, to exchange.Dept, c call) error {
 	defer cancel()
 	body := canon.MustMarshal(c)
 	if to == j.party.Self {
-		return j.Answer(ctx, to, body)
+		return j.HandleCall(ctx, to, body)
 	}
 	return j.cfg.Call(ctx, to, body)
 }
@@ -41,8 +41,8 @@ func isCaseConflict(err error) bool {
 	return err != nil && exchange.AsError(err).Code == exchange.CodeCaseState
 }
 
-// Answer handles another department's call.
-func (j *Joint) Answer(ctx context.Context, from exchange.Dept, body []byte) error {
+// HandleCall handles another department's call.
+func (j *Joint) HandleCall(ctx context.Context, from exchange.Dept, body []byte) error {
 	var c call
 	if err := canon.Unmarshal(body, &c); err != nil {
 		return invalid("", "", "the call about a joint case is malformed")
@@ -60,18 +60,12 @@ func (j *Joint) Answer(ctx context.Context, from exchange.Dept, body []byte) err
 	return invalid("", "the nodes' versions may differ", "the call about a joint case is of an unknown kind")
 }
 
-// referred returns the id of the case in which this department has made a referral, or the zero id.
-func (j *Joint) referred(referral ledger.ID) (ledger.ID, error) {
-	id, _, err := j.service.lookUp([]byte(referralPrefix + referral.String()))
-	return id, err
-}
-
 func (j *Joint) checkOpen(from exchange.Dept, referral ledger.ID) error {
-	id, err := j.referred(referral)
+	id, err := j.store.referred(referral)
 	if err != nil {
 		return err
 	}
-	r, known, err := j.service.cases.Get(id[:])
+	r, known, err := j.store.cases.Get(id[:])
 	if err == nil && (!known || r.State != cases.Open || r.peer(from) == nil) {
 		return conflict("", "the lead has no such open case")
 	}

@@ -1,14 +1,11 @@
 package casework
 
 import (
-	"bytes"
 	"context"
-	"math"
 	"slices"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -16,103 +13,15 @@ import (
 // A restored node has lost messages that their senders take for delivered. It tells its partners, and both sides send
 // again what they have sent in their unfinished cases. Each receiver skips the messages that it still has.
 
-// The withdrawal of another department's line is marked, because the ledger may show nothing of it yet. So is that of
-// a sensitive line, because the ledger does not say what a narrowing has removed. The mark's id is that of the consent
-// or the referral, and its value indexes markedLines.
-const lineTopic = "line"
-
-// markedLines is stored by position, so it may only grow at its end.
-func markedLines() []cases.LineKind {
-	return []cases.LineKind{cases.MainLine, cases.SensitiveLine, cases.ReferralLine}
-}
-
 // caseLost is the reason of a step that was cancelled because the other node no longer has the case.
 const caseLost = "case-lost"
 
-// markLines puts the withdrawals of a case's lines on the ledger. The caller holds the lock, and saves the case.
-func (j *Joint) markLines(ctx context.Context, r *record) error {
-	for len(r.Unmarked) > 0 {
-		l := r.Unmarked[0]
-		if err := j.service.withdrawScans(ctx, r, l); err != nil {
-			return err
-		}
-		mark := lifecycle.Mark{Topic: lineTopic, ID: r.markID(l), Value: int64(slices.Index(markedLines(), l.Kind))}
-		if err := j.party.Mark(ctx, mark); err != nil {
-			return err
-		}
-		r.Unmarked = r.Unmarked[1:]
-	}
-	return nil
-}
-
-// markID returns the id of a line's consent or referral, or the zero id if it has none.
-func (r *record) markID(l line) (id ledger.ID) {
-	if p := r.peer(l.Recipient); p != nil && l.Kind == cases.ReferralLine {
-		return p.Referral
-	}
-	if b := r.basis(l.Basis); b != nil {
-		id, _ = ledger.ParseID(b.Authority)
-	}
-	return id
-}
-
-// withdrawAgain repeats the withdrawal of a line that a restore has undone.
-func (j *Joint) withdrawAgain(mark lifecycle.Mark) error {
-	kinds := markedLines()
-	if mark.Value < 0 || mark.Value >= int64(len(kinds)) {
-		return nil
-	}
-	prefix := refPrefix
-	if kinds[mark.Value] == cases.ReferralLine {
-		prefix = referralPrefix
-	}
-	id, found, err := j.service.lookUp([]byte(prefix + mark.ID.String()))
-	if err != nil || !found {
-		return err
-	}
-	return j.changeOpen(id, func(r *record) error {
-		for _, p := range r.People {
-			if p.Sheet == nil {
-				continue
-			}
-			marked := func(l *line) bool {
-				return l.State == agreed && l.Kind == kinds[mark.Value] && r.markID(*l) == mark.ID
-			}
-			switch l := find(p.Sheet.Lines, marked); {
-			case l == nil:
-			case l.Recipient == r.Self:
-				r.withdrawOwnBasis(r.basis(l.Basis), l.Kind)
-				return nil
-			default:
-				return j.withdrawLine(r, *l)
-			}
-		}
-		return nil
-	})
-}
-
-// changeOpen applies fn to a case, unless it is closed or gone, and has the case advanced.
-func (j *Joint) changeOpen(id ledger.ID, fn func(*record) error) error {
-	defer j.service.lock(id)()
-	r, known, err := j.service.cases.Get(id[:])
-	if err != nil || !known || r.State != cases.Open {
-		return err
-	}
-	if err := fn(&r); err != nil {
-		return err
-	}
-	return j.service.save(&r, j.party.Clock())
-}
-
-// reconcile repeats the marked withdrawals, and schedules the announcement of the restore.
-func (j *Joint) reconcile(ctx context.Context, restore lifecycle.Restore) error {
-	if err := restore.Replay(lineTopic, j.withdrawAgain); err != nil {
-		return err
-	}
+// NotifyRestore schedules the jobs that notify the other departments of this node's restore.
+func (j *Joint) NotifyRestore(ctx context.Context) error {
 	partners, err := j.partners(ctx)
 	var changes []records.Change
 	for _, dept := range partners {
-		changes = append(changes, j.schedule(ledger.ID{}, dept, announceRestore, 0))
+		changes = append(changes, j.schedule(ledger.ID{}, dept, notifyRestore, 0))
 	}
 	if err != nil || len(changes) == 0 {
 		return err
@@ -136,29 +45,20 @@ func (j *Joint) partners(ctx context.Context) (list []exchange.Dept, err error) 
 			}
 		}
 	}
-	err = j.service.index.EachFrom([]byte(partnerPrefix), func(key, _ []byte) error {
-		rest, ok := bytes.CutPrefix(key, []byte(partnerPrefix))
-		if !ok {
-			return records.ErrStop
-		}
-		dept, _, _ := bytes.Cut(rest, []byte{0})
-		list = union(list, exchange.Dept(dept))
-		return nil
-	})
-	return list, err
+	current, err := j.store.partners()
+	return union(list, current...), err
 }
 
 // resync repeats the messages to a department, after its restore or this node's own.
 func (j *Joint) resync(ctx context.Context, dept exchange.Dept, t task) error {
 	left, err := j.hasLeft(ctx, dept)
-	if err == nil && !left && t == announceRestore {
+	if err == nil && !left && t == notifyRestore {
 		err = j.call(ctx, dept, call{Kind: callRestored})
 	}
 	if err != nil {
 		return err
 	}
-	prefix := []byte(partnerPrefix + string(dept) + "\x00")
-	ids, err := j.service.scan(prefix, prefix, math.MaxInt)
+	ids, err := j.store.withPartner(dept)
 	for i := 0; err == nil && !left && i < len(ids); i++ {
 		err = j.resyncCase(ctx, ids[i], dept)
 	}
@@ -177,7 +77,7 @@ func (j *Joint) resyncCase(ctx context.Context, id ledger.ID, dept exchange.Dept
 	if !isCaseConflict(err) {
 		return err
 	}
-	return j.changeOpen(id, func(r *record) error {
+	return j.store.changeOpen(id, func(r *record) error {
 		r.endPart("", j.party.Clock())
 		return nil
 	})
@@ -187,27 +87,27 @@ func (j *Joint) resyncCase(ctx context.Context, id ledger.ID, dept exchange.Dept
 // as delivered ahead of them.
 func (j *Joint) resend(id ledger.ID, dept exchange.Dept) (*record, error) {
 	defer j.lockDelivery(id, dept)()
-	defer j.service.lock(id)()
-	r, _, err := j.service.cases.Get(id[:])
+	defer j.store.lock(id)()
+	r, _, err := j.store.cases.Get(id[:])
 	if err != nil || !r.requeue(dept) {
 		return &r, err
 	}
-	return &r, j.service.commit(&r)
+	return &r, j.store.commit(&r)
 }
 
 // requeue puts the messages that were delivered to a department in front of those that were not. It reports whether
 // there were any.
 func (r *record) requeue(dept exchange.Dept) bool {
-	again := slices.DeleteFunc(slices.Clone(r.Delivered), func(m message) bool { return m.To != dept })
+	delivered := slices.DeleteFunc(slices.Clone(r.Delivered), func(m message) bool { return m.To != dept })
 	r.Delivered = slices.DeleteFunc(r.Delivered, func(m message) bool { return m.To == dept })
-	r.Outbox = append(again, r.Outbox...)
+	r.Outbox = append(delivered, r.Outbox...)
 	r.pending.recipients = union(r.pending.recipients, dept)
-	return len(again) > 0
+	return len(delivered) > 0
 }
 
 // repeatReport sends a repeated report to the lead if no copy of it is kept. Version 0.4.0 kept none, so this is the
 // only way to bring one of its reports back to a restored lead.
-func (r *record) repeatReport(n news) {
+func (r *record) repeatReport(n stepReport) {
 	same := func(m message) bool { return m.News != nil && *m.News == n }
 	if !r.leads() && !slices.ContainsFunc(r.Delivered, same) && !slices.ContainsFunc(r.Outbox, same) {
 		r.send(r.Matter.Lead, message{News: &n})

@@ -83,34 +83,17 @@ func (b *basis) key() string {
 	return b.Authority
 }
 
-// confirmAll tries to bring a case's pending withdrawals into effect now, and returns the case as it is then.
-func (j *Joint) confirmAll(ctx context.Context, by cases.Caller, c cases.Case) (cases.Case, error) {
-	if !slices.ContainsFunc(c.Steps, func(st cases.Step) bool { return st.WithdrawalPending }) {
-		return c, nil
-	}
-	r, err := j.service.get(by, c.ID)
-	if err != nil {
-		return c, err
-	}
+// confirmAll tries to bring a case's pending withdrawals into effect now. What fails stays scheduled.
+func (j *Joint) confirmAll(ctx context.Context, r *record) {
 	if err := concurrently(r.Peers, func(p peer) error { return j.confirm(ctx, r.ID, p.Dept) }); err != nil {
-		j.party.Log.Debug("a withdrawal stays pending", "id", c.ID, "err", err)
+		j.party.Log.Debug("a withdrawal stays pending", "id", r.ID.String(), "err", err)
 	}
-	return j.service.Case(ctx, by, c.ID)
-}
-
-// ErrPending is the cause of the error for a withdrawal or closing that is stored, and not yet in effect everywhere.
-var ErrPending = errors.New("the withdrawal is pending")
-
-func errPending(what string, dept exchange.Dept) error {
-	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Err: ErrPending,
-		Msg:  "the " + what + " is not in effect at " + string(dept) + " yet",
-		Hint: "the node retries by itself; repeat the request to see when it is done"}
 }
 
 // confirm compares a case's pending withdrawals at a department with the ledger, and has those carried out that the
 // department has not. It schedules the next attempt if any is left.
 func (j *Joint) confirm(ctx context.Context, id ledger.ID, dept exchange.Dept) error {
-	r, _, err := j.service.cases.Get(id[:])
+	r, _, err := j.store.cases.Get(id[:])
 	if err != nil {
 		return err
 	}
@@ -148,7 +131,7 @@ func (j *Joint) enforce(ctx context.Context, r *record, w withdrawal) (effect, e
 
 // effectOf reads the ledger after r was loaded, so that it sees whatever the delivered messages have caused.
 func (j *Joint) effectOf(ctx context.Context, r *record, w withdrawal) (e effect, err error) {
-	if !j.party.Clock().Before(r.basisEnd(w.basis).Add(grounds.ClockSkew)) { // also by the holder's clock
+	if !j.party.Clock().Before(r.basisExpiry(w.basis).Add(grounds.ClockSkew)) { // also by the holder's clock
 		return ended, nil
 	}
 	if err := j.party.Sync(ctx); err != nil {
@@ -188,9 +171,9 @@ func (r *record) hasBegun(b *basis) bool {
 }
 
 func (j *Joint) noteEffects(id ledger.ID, dept exchange.Dept, pending []withdrawal, effects []effect) error {
-	defer j.service.lock(id)()
+	defer j.store.lock(id)()
 	done := j.unsent.Done(jobKey(id, dept, confirmWithdrawals))
-	r, err := j.service.load(id)
+	r, err := j.store.load(id)
 	if exchange.Is(err, exchange.NotFound) {
 		return j.cfg.DB.Commit(done)
 	} else if err != nil {
@@ -210,10 +193,10 @@ func (j *Joint) noteEffects(id ledger.ID, dept exchange.Dept, pending []withdraw
 		}
 	}
 	if len(r.withdrawals(dept)) > 0 {
-		return j.service.commit(r, j.schedule(id, dept, confirmWithdrawals, resendAfter))
+		return j.store.commit(r, j.schedule(id, dept, confirmWithdrawals, resendAfter))
 	}
 	r.peer(dept).PendingSince = 0
-	return j.service.commit(r, done)
+	return j.store.commit(r, done)
 }
 
 // withdrawForLead withdraws a legal basis to which this department is a party. The ledger must show that the caller
@@ -265,7 +248,7 @@ func (j *Joint) PendingWithdrawals(context.Context) (map[exchange.Dept]time.Time
 		if t != confirmWithdrawals {
 			continue
 		}
-		r, _, err := j.service.cases.Get(id)
+		r, _, err := j.store.cases.Get(id)
 		if err != nil {
 			return nil, err
 		}

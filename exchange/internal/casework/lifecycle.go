@@ -34,7 +34,7 @@ func (s *Service) Owner() lifecycle.Owner {
 				"a new sheet.",
 			ZH: "请业务系统重做其变更和办结。较新的办件须由当事人重新签署。"},
 		Reconcile: s.reconcile,
-		Expire:    s.Expire,
+		Expire:    s.store.Expire,
 		Every:     time.Hour,
 	}
 }
@@ -44,7 +44,11 @@ func (s *Service) reconcile(ctx context.Context, restore lifecycle.Restore) (hol
 		return s.follow(ctx, exchange.Event{Type: exchange.EventExchangeCorrected, Ref: mark.ID.String()})
 	}
 	errCorrections := restore.Replay(correction.MarkTopic, correctAgain)
-	errNames := restore.Replay(nameTopic, s.rejectAgain)
-	errClosings := restore.Replay(closedTopic, s.closeAgain)
-	return nil, errors.Join(errCorrections, errNames, errClosings, s.joint.reconcile(ctx, restore))
+	errNames := restore.Replay(nameTopic, s.replayRejection)
+	errClosings := restore.Replay(closedTopic, s.replayClosing)
+	err = restore.Replay(lineTopic, s.replayWithdrawal)
+	if err == nil {
+		err = s.joint.NotifyRestore(ctx)
+	}
+	return nil, errors.Join(errCorrections, errNames, errClosings, err)
 }

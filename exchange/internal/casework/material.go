@@ -23,13 +23,13 @@ func (n *need) inUse() bool { return n.Status.Satisfied() && n.Status != cases.S
 // readable reports whether a need's response is read again. A suspended licence is, since it can be reinstated.
 func (n *need) readable() bool { return n.inUse() || n.Cause == revoked }
 
-// answered reports whether a need's status tells something about the holder's record.
-func (n *need) answered() bool {
+// hasResponse reports whether a need's status tells something about the holder's record.
+func (n *need) hasResponse() bool {
 	return n.inUse() || slices.Contains([]cause{recordMissing, unsuitableDeposit, revoked}, n.Cause)
 }
 
 // take judges whether a response meets a need.
-func (r *record) take(n *need, a exchange.Answer, got *answers) {
+func (r *record) take(n *need, a exchange.Answer, got *responses) {
 	spec := r.spec(n.ID)
 	n.Retained = party.AddPeriod(a.Receipt.Time, a.Retain).Unix()
 	switch {
@@ -89,13 +89,13 @@ func valueOf(fields []exchange.Disclosed, field exchange.Field) (string, bool) {
 
 // reread reads from the broker every response that got lacks, and updates the needs whose response is no longer
 // available. Responses that are held back are removed from got, and those of a suspended clerk are not read.
-func (s *Service) reread(ctx context.Context, r *record, got *answers) error {
+func (s *Service) reread(ctx context.Context, r *record, got *responses) error {
 	var stored []*need
 	r.locked = nil
 	r.awaited = map[cases.Ref]error{}
 	for i := range r.Needs {
 		n := &r.Needs[i]
-		if r.State != cases.Open || got.of(n) != nil || !n.answered() {
+		if r.State != cases.Open || got.of(n) != nil || !n.hasResponse() {
 			continue
 		}
 		if locked, err := s.lockedOut(ctx, r, n); err != nil {
@@ -134,7 +134,7 @@ func (s *Service) reread(ctx context.Context, r *record, got *answers) error {
 // withdrawnAfterApproval reports whether somebody has ended access to a material on which a step was approved. That its
 // consent expires, or its response is disposed of, changes nothing about the approval.
 func (r *record) withdrawnAfterApproval(n *need, refusal error, now time.Time) bool {
-	return r.approvedOn(n) && exchange.Is(refusal, exchange.Denied) && now.Before(r.basisEnd(r.basis(n.Basis)))
+	return r.approvedOn(n) && exchange.Is(refusal, exchange.Denied) && now.Before(r.basisExpiry(r.basis(n.Basis)))
 }
 
 // whyAwaited returns an error if the last call of reread has left out a response.
@@ -142,7 +142,7 @@ func (r *record) whyAwaited() error { return errors.Join(slices.Collect(maps.Val
 
 // dropCorrected does not rely on the event of a correction or recall, which may come before a case has its response or
 // after its next decision.
-func (s *Service) dropCorrected(ctx context.Context, r *record, got *answers) error {
+func (s *Service) dropCorrected(ctx context.Context, r *record, got *responses) error {
 	for i := range r.Needs {
 		if n := &r.Needs[i]; r.State == cases.Open && n.inUse() {
 			if wrong, err := s.isCorrected(ctx, n, got.of(n)); err != nil {

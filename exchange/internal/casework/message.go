@@ -47,7 +47,7 @@ type message struct {
 	Referral ledger.ID     `cbor:"3,keyasint"`
 	Number   uint32        `cbor:"4,keyasint"`
 
-	News *news `cbor:"5,keyasint,omitempty"` // to the lead, like Mismatches and Matches; the others are from it
+	News *stepReport `cbor:"5,keyasint,omitempty"` // to the lead, like Mismatches and Matches; the others are from it
 
 	Refer    *referral   `cbor:"6,keyasint,omitempty"`
 	Steps    []step      `cbor:"7,keyasint,omitempty"`
@@ -128,11 +128,11 @@ func (j *Joint) flush(ctx context.Context, r *record, l lang.Language) ([]cases.
 	if err := concurrently(r.Peers, func(p peer) error { return j.deliver(ctx, r.ID, p.Dept) }); err != nil {
 		j.party.Log.Debug("joint case messages stay queued", "id", r.ID.String(), "err", err)
 	}
-	r, err := j.service.load(r.ID)
+	r, err := j.store.load(r.ID)
 	if err != nil {
 		return nil, err
 	}
-	return j.service.reportSteps(ctx, r, l)
+	return j.reportSteps(ctx, r, l)
 }
 
 // lockDelivery keeps a case's messages to a department in order.
@@ -180,8 +180,8 @@ func (j *Joint) deliver(ctx context.Context, id ledger.ID, to exchange.Dept) err
 // nextMessage returns the oldest message for a department, with the statement of its referral. If there is none, it
 // removes the job.
 func (j *Joint) nextMessage(id ledger.ID, to exchange.Dept) (*message, []byte, error) {
-	defer j.service.lock(id)()
-	r, _, err := j.service.cases.Get(id[:])
+	defer j.store.lock(id)()
+	r, _, err := j.store.cases.Get(id[:])
 	if err != nil {
 		return nil, nil, err
 	}
@@ -193,8 +193,8 @@ func (j *Joint) nextMessage(id ledger.ID, to exchange.Dept) (*message, []byte, e
 
 // delivered takes a message off the queue that was accepted, or refused for good.
 func (j *Joint) delivered(id ledger.ID, sent message, refusal error) error {
-	defer j.service.lock(id)()
-	r, err := j.service.load(id)
+	defer j.store.lock(id)()
+	r, err := j.store.load(id)
 	if err != nil {
 		return err
 	}
@@ -205,7 +205,7 @@ func (j *Joint) delivered(id ledger.ID, sent message, refusal error) error {
 	r.Outbox = slices.Delete(r.Outbox, i, i+1)
 	if refusal == nil {
 		r.Delivered = append(r.Delivered, sent)
-		return j.service.commit(r)
+		return j.store.commit(r)
 	}
 	lost := exchange.Is(refusal, exchange.NotFound)
 	switch {
@@ -218,7 +218,7 @@ func (j *Joint) delivered(id ledger.ID, sent message, refusal error) error {
 	if err != nil {
 		return err
 	}
-	return j.service.save(r, j.party.Clock()) // this department's later steps may be cancelled too
+	return j.store.save(r, j.party.Clock()) // this department's later steps may be cancelled too
 }
 
 // refused handles a final refusal. That of a referral cancels its steps.

@@ -162,7 +162,7 @@ func (r *record) mayRequest(n *need) bool {
 }
 
 // checkName sends the requests that compare a party's name, one at a time, until one gives a verdict.
-func (s *Service) checkName(ctx context.Context, r *record, party string, got *answers) (tried []*need, err error) {
+func (s *Service) checkName(ctx context.Context, r *record, party string, got *responses) (tried []*need, err error) {
 	ctx, cancel := context.WithTimeout(ctx, roundTimeout)
 	defer cancel()
 	var first, last []*need

@@ -138,15 +138,15 @@ func (s *Service) checkOfficers(ctx context.Context, r *record, c cases.NameConf
 
 // isNumberOf reports whether a typed text is the number on a subject's document, or the subject's key.
 func (s *Service) isNumberOf(who exchange.Subject, typed string) bool {
-	again := who
-	again.ID = typed
-	return normalize.Subject(again, s.party.Population).Same(who) || typed == who.Key()
+	retyped := who
+	retyped.ID = typed
+	return normalize.Subject(retyped, s.party.Population).Same(who) || typed == who.Key()
 }
 
 // auditConfirmation puts a confirmation on the ledger, under each officer and the person.
 func (s *Service) auditConfirmation(ctx context.Context, r *record, c cases.NameConfirmation) error {
 	return concurrently(c.Officers, func(officer exchange.Operator) error {
-		v := viewing("show", r.System, officer)
+		v := auditedRead("show", r.System, officer)
 		v.For["case"] = string(r.Number)
 		v.For["name-confirmed"] = string(c.Reason)
 		return s.cfg.Audit(ctx, v, r.person(c.Party).Subject.Key())
@@ -208,24 +208,4 @@ func (s *Service) stopComparing(ctx context.Context, r *record, party string) er
 	}
 	r.nameCheck(party).Needs = nil
 	return nil
-}
-
-// CheckName returns the error that ConfirmName would give, so that nobody is asked to sign in vain.
-func (d Desk) CheckName(ctx context.Context, id string, c cases.NameConfirmation) error {
-	r, err := d.get(d.Caller, id)
-	if err == nil {
-		_, err = d.checkConfirmations(ctx, r, []cases.NameConfirmation{c})
-	}
-	return err
-}
-
-// ConfirmName confirms a name, and keeps the two officers' signed statements with the case.
-func (d Desk) ConfirmName(ctx context.Context, id string, c cases.NameConfirmation, statements [2][]byte) error {
-	_, err := d.change(ctx, d.Caller, id, func(r *record) (cases.Case, error) {
-		if r.confirmable(c.Party) {
-			r.nameCheck(c.Party).Statements = statements[:]
-		}
-		return d.update(ctx, d.Caller, r, cases.Update{Names: []cases.NameConfirmation{c}})
-	})
-	return err
 }

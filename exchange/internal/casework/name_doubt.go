@@ -16,16 +16,12 @@ func (r *record) doubtedParty() *person {
 	return find(r.People, func(p *person) bool { return !r.nameOf(p.Party).State.Cleared() })
 }
 
-func errNameInDoubt(party string) error {
-	return conflict("see nameCheck in the case's parties", "the case is stopped: the name of %s is not cleared", party)
-}
-
 // heldBack reports whether a need's response may be about a stranger: it came before the name failed, or it is the
 // "no record" that left the name unchecked.
 func (r *record) heldBack(n *need) bool {
 	name := r.nameOf(n.Party)
 	absent := n.Status == cases.NoRecord || n.Cause == recordMissing || n.Cause == tooOld
-	return n.answered() && name.failed() || absent && !name.State.Cleared() && r.carriesName(n)
+	return n.hasResponse() && name.failed() || absent && !name.State.Cleared() && r.carriesName(n)
 }
 
 // hiddenFrom reports whether the owner of a party's number is kept from the progress and the decision of the case.
@@ -51,7 +47,7 @@ func (s *Service) CheckRequest(number exchange.Case, who exchange.Subject) error
 }
 
 func (s *Service) refuseIf(number exchange.Case, who exchange.Subject, doubted func(nameResult) bool) error {
-	list, err := s.cited(number)
+	list, err := s.store.cited(number)
 	for _, r := range list {
 		if p := r.personOf(who); r.State == cases.Open && p != nil && doubted(r.nameOf(p.Party)) {
 			return errNameInDoubt(p.Party)
@@ -62,10 +58,10 @@ func (s *Service) refuseIf(number exchange.Case, who exchange.Subject, doubted f
 
 // CheckInCase refuses a request on a consent whose case was lost in a restore, and with it the check of the name.
 func (s *Service) CheckInCase(number exchange.Case, consent string) error {
-	if _, inOpenCase, err := s.lookUp([]byte(refPrefix + consent)); inOpenCase || err != nil {
+	if _, inOpenCase, err := s.store.byRef(consent); inOpenCase || err != nil {
 		return err
 	}
-	list, err := s.cited(number)
+	list, err := s.store.cited(number)
 	has := func(r *record) bool {
 		return find(r.Bases, func(b *basis) bool { return b.Authority == consent }) != nil
 	}

@@ -59,7 +59,7 @@ func (j *Joint) forwardNames(r *record) {
 
 // receiveNames applies the lead's results.
 func (j *Joint) receiveNames(ctx context.Context, r *record, names map[string]nameResult) error {
-	if err := j.service.planNameChecks(ctx, r); err != nil {
+	if err := j.local.PlanNameChecks(ctx, r); err != nil {
 		return err
 	}
 	for party, name := range names {
@@ -68,7 +68,7 @@ func (j *Joint) receiveNames(ctx context.Context, r *record, names map[string]na
 		c.Lead = name
 		counts, err := j.countsHere(ctx, r, name)
 		if err == nil && counts && c.Result.State != cases.NameConfirmed {
-			err = j.service.confirm(ctx, r, party, name)
+			err = j.local.ConfirmName(ctx, r, party, name)
 		}
 		if err != nil {
 			return err
@@ -115,7 +115,7 @@ func (j *Joint) reportVerdicts(r *record) {
 // receiveVerdicts makes another department's verdicts the lead's own. Only its officers can overrule a mismatch.
 func (j *Joint) receiveVerdicts(ctx context.Context, r *record, from exchange.Dept, state cases.NameState,
 	holders map[string]exchange.Dept) error {
-	if err := j.service.planNameChecks(ctx, r); err != nil {
+	if err := j.local.PlanNameChecks(ctx, r); err != nil {
 		return err
 	}
 	for party, holder := range holders {

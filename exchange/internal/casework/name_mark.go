@@ -67,10 +67,10 @@ func (s *Service) followRejection(ctx context.Context, r *record, at int) error 
 	return s.cfg.CancelWatches(ctx, r.Number, p.Subject)
 }
 
-// rejectAgain stops a case whose rejection a restore has undone. A later confirmation has to be repeated.
-func (s *Service) rejectAgain(mark lifecycle.Mark) error {
+// replayRejection stops a case whose rejection a restore has undone. A later confirmation has to be repeated.
+func (s *Service) replayRejection(mark lifecycle.Mark) error {
 	x := decodeRejection(mark.Value)
-	return s.joint.changeOpen(mark.ID, func(r *record) error {
+	return s.store.changeOpen(mark.ID, func(r *record) error {
 		if int(x.party) >= len(r.People) || int(x.need) >= len(r.Needs) || int(x.state) >= len(markedNames()) {
 			return nil
 		}

@@ -2,14 +2,11 @@ package casework
 
 import (
 	"context"
-	"math"
 	"slices"
 	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/internal/core/party"
-	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
 )
@@ -29,11 +26,7 @@ type PartyCase struct {
 // OfPerson returns a person's newest submitted cases that this department leads, at most limit. The caller has verified
 // the person and audits the read.
 func (s *Service) OfPerson(ctx context.Context, who exchange.Subject, limit int) (list []PartyCase, err error) {
-	prefix, err := s.personKey(who)
-	if err != nil {
-		return nil, err
-	}
-	ids, err := s.scan(prefix, prefix, math.MaxInt)
+	ids, err := s.store.byPerson(who)
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +41,7 @@ func (s *Service) OfPerson(ctx context.Context, who exchange.Subject, limit int)
 }
 
 func (s *Service) partyCase(ctx context.Context, who exchange.Subject, id ledger.ID) (PartyCase, error) {
-	r, err := s.load(id)
+	r, err := s.store.load(id)
 	if err != nil {
 		return PartyCase{}, err
 	}
@@ -87,7 +80,7 @@ func pendingWithdrawals(steps []cases.Step) []cases.Step {
 // NameIn returns the state of the name that was given with a person's number in a case. It is empty if this department
 // has no such case.
 func (s *Service) NameIn(m exchange.Matter, number exchange.Case, who exchange.Subject) (cases.NameState, error) {
-	list, err := s.cited(number)
+	list, err := s.store.cited(number)
 	for _, r := range list {
 		if p := r.personOf(who); p != nil && r.Matter.Matter == m {
 			return r.nameFor(p), nil
@@ -106,26 +99,4 @@ func (r *record) nameFor(p *person) cases.NameState {
 
 func (r *record) personOf(who exchange.Subject) *person {
 	return find(r.People, func(p *person) bool { return p.Subject.Key() == who.Key() })
-}
-
-// personKey returns the start of the index keys of a person's cases.
-func (s *Service) personKey(who exchange.Subject) ([]byte, error) {
-	tag, err := s.party.Keys.LocalTag("case-person", []byte(party.SubjectKey(who)))
-	return append([]byte(personPrefix), tag[:]...), err
-}
-
-// indexPeople returns the changes that make a submitted case findable by its parties, at its lead. These keys are not
-// in record.Keys, so that the migration need not rewrite a case.
-func (s *Service) indexPeople(r record) (changes []records.Change, err error) {
-	if r.NumberKey == nil || !r.leads() {
-		return nil, nil
-	}
-	for _, p := range r.People {
-		key, err := s.personKey(p.Subject)
-		if err != nil {
-			return nil, err
-		}
-		changes = append(changes, s.index.Set(append(key, r.ID[:]...), r.ID[:]))
-	}
-	return changes, nil
 }

@@ -69,7 +69,7 @@ func TestEarlierCasesAreIndexedByParty(t *testing.T) {
 	draft.ID, draft.NumberKey = ledger.ID{3}, nil
 	earlier := []records.Change{{Kind: "case", Key: []byte("damaged"), Value: []byte("not a case at all")}}
 	for _, r := range []record{led, referral, draft} {
-		c, err := s.cases.Set(r.ID[:], r.expiry(), r)
+		c, err := s.store.cases.Set(r.ID[:], r.expiry(), r)
 		check(err)
 		earlier = append(earlier, c)
 	}
@@ -89,12 +89,12 @@ func TestEarlierCasesAreIndexedByParty(t *testing.T) {
 	}
 	wantCases(led.People[0].Subject, 1)
 	wantCases(exchange.Subject{Kind: exchange.Person, ID: "990102199403120010"}, 0)
-	if ids, err := s.citedIDs(led.Number); len(ids) != 2 {
+	if ids, err := s.store.citedIDs(led.Number); len(ids) != 2 {
 		t.Errorf("by number: %v, %v; want the case and the referral", ids, err)
 	}
-	check(s.delete(&referral))
-	check(s.delete(&led))
-	if n, err := s.index.Count(); n != 0 || err != nil {
+	check(s.store.delete(&referral))
+	check(s.store.delete(&led))
+	if n, err := s.store.index.Count(); n != 0 || err != nil {
 		t.Errorf("%d index entries outlast the case: %v", n, err)
 	}
 }

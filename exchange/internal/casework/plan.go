@@ -74,10 +74,10 @@ func (s *Service) finishPlan(ctx context.Context, by cases.Caller, r *record, p 
 	if err := s.writeSheets(ctx, r); err != nil {
 		return cases.Case{}, err
 	}
-	if err := s.commit(r); err != nil {
+	if err := s.store.commit(r); err != nil {
 		return cases.Case{}, err
 	}
-	return s.report(ctx, r, nil, by.Language)
+	return s.describe(ctx, r, nil, by.Language)
 }
 
 func (s *Service) newDraft(ctx context.Context, by cases.Caller, p cases.Plan) (*record, error) {
@@ -92,7 +92,7 @@ func (s *Service) newDraft(ctx context.Context, by cases.Caller, p cases.Plan) (
 	if err != nil {
 		return nil, err
 	}
-	if _, err := s.unusedNumber(p.Case); err != nil {
+	if _, err := s.store.unusedNumber(p.Case); err != nil {
 		return nil, err
 	}
 	if err := r.addPeople(p.Parties, s.party.PopulationOf); err != nil {
@@ -102,7 +102,7 @@ func (s *Service) newDraft(ctx context.Context, by cases.Caller, p cases.Plan) (
 		return nil, err
 	}
 	r.addNeeds()
-	return r, s.planEnd(ctx, r, p.NotAfter)
+	return r, s.planExpiry(ctx, r, p.NotAfter)
 }
 
 // emptyDraft returns a draft with the definition in force, and without parties.
@@ -125,30 +125,16 @@ func (s *Service) emptyDraft(ctx context.Context, by cases.Caller, p cases.Plan)
 		Number: p.Case, Lang: language, Created: now.Unix(), Expires: now.Add(draftLife).Unix()}, nil
 }
 
-// planEnd sets the end of a draft's legal bases.
-func (s *Service) planEnd(ctx context.Context, r *record, atMost time.Time) error {
+// planExpiry sets the end of a draft's legal bases.
+func (s *Service) planExpiry(ctx context.Context, r *record, atMost time.Time) error {
 	law, err := s.party.Law(ctx)
 	if err != nil {
 		return err
 	}
-	if r.NotAfter = r.consentsEnd(law, atMost).Unix(); r.NotAfter <= r.Created {
+	if r.NotAfter = r.consentsExpiry(law, atMost).Unix(); r.NotAfter <= r.Created {
 		return invalid("/notAfter", "give a later day, or omit it", "consents end at midnight, and that is over")
 	}
 	return nil
-}
-
-// unusedNumber returns the index key of a case number, unless a submitted case has that number.
-func (s *Service) unusedNumber(number exchange.Case) ([]byte, error) {
-	key, err := s.numberKey(number)
-	if err != nil {
-		return nil, err
-	}
-	id, used, err := s.lookUp(key)
-	if used {
-		err = conflict("use another number, or add to that case with POST /api/v1/cases/{id}/updates",
-			"this case number belongs to the case %s", id)
-	}
-	return key, err
 }
 
 func (r *record) addPeople(people []cases.Person, population func(exchange.Subject) exchange.Population) error {
@@ -228,9 +214,9 @@ func (r *record) addNeeds() {
 	}
 }
 
-// consentsEnd returns the last midnight in China that every channel and every person's age permit. Whole days keep
+// consentsExpiry returns the last midnight in China that every channel and every person's age permit. Whole days keep
 // the expiry on the ledger from singling out a case.
-func (r *record) consentsEnd(law profile.Profile, atMost time.Time) time.Time {
+func (r *record) consentsExpiry(law profile.Profile, atMost time.Time) time.Time {
 	start := time.Unix(r.Created, 0).UTC()
 	end := law.WindowConsentLasts.From(start)
 	if !atMost.IsZero() && atMost.Before(end) {
@@ -244,12 +230,6 @@ func (r *record) consentsEnd(law profile.Profile, atMost time.Time) time.Time {
 		}
 	}
 	return end
-}
-
-// midnight returns the start of t's day in China.
-func midnight(t time.Time) time.Time {
-	year, month, day := t.In(exchange.Zone()).Date()
-	return time.Date(year, month, day, 0, 0, 0, 0, exchange.Zone())
 }
 
 func (r *record) chooseDeposits(list []cases.Deposited) error {
@@ -364,4 +344,9 @@ func (r *record) checkDuties(by cases.Caller, step string) error {
 	}
 	return &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope,
 		Msg: "the need " + duty.ID + " rests on a statutory duty, and the system does not have the scope duty"}
+}
+
+// onDuty reports whether this department is still to request a need on a statutory duty.
+func (r *record) onDuty(n *need) bool {
+	return n.requested() && r.spec(n.ID).Basis == exchange.BasisStatutoryDuty && r.obtainer(n.ID) == r.Self
 }

@@ -14,8 +14,8 @@ import (
 // maxReason bounds the reason in a report, in characters.
 const maxReason = 500
 
-// A news item is a department's report about one of its steps, as it travels to the lead.
-type news struct {
+// A stepReport item is a department's report about one of its steps, as it travels to the lead.
+type stepReport struct {
 	Step   string          `cbor:"1,keyasint"`
 	State  cases.StepState `cbor:"2,keyasint"`
 	Result string          `cbor:"3,keyasint,omitempty"`
@@ -25,7 +25,7 @@ type news struct {
 // Report records what this department has done in one of its steps. Accepting a step requests its materials, and makes
 // a referral the caller's case. Repeating the last report is no error.
 func (s *Service) Report(ctx context.Context, by cases.Caller, id string, in cases.Report) (cases.Case, error) {
-	n, err := newsOf(in)
+	n, err := stepReportOf(in)
 	if err != nil {
 		return cases.Case{}, err
 	}
@@ -54,7 +54,7 @@ func (s *Service) Report(ctx context.Context, by cases.Caller, id string, in cas
 				"only the acceptance of a referred step takes signatures")
 		}
 		if r.leads() {
-			err = s.joint.applyNews(ctx, r, st, n, nil)
+			err = s.joint.applyReport(ctx, r, st, n, nil)
 		} else {
 			st.apply(n, s.party.Clock())
 			r.emit(exchange.EventCaseProgress)
@@ -79,15 +79,15 @@ func (s *Service) accept(r *record, st *step, by cases.Caller, in cases.Report) 
 	return s.keepSignatures(r, b, in.Staff, in.Signatures)
 }
 
-func newsOf(in cases.Report) (news, error) {
-	n := news{Step: in.Step, State: in.State, Result: in.Result, Reason: in.Reason}
+func stepReportOf(in cases.Report) (stepReport, error) {
+	n := stepReport{Step: in.Step, State: in.State, Result: in.Result, Reason: in.Reason}
 	if cleaned, fault := audit.CleanText(in.Reason, maxReason); fault == audit.NoText || cleaned != "" {
 		n.Reason = cleaned
 	}
 	return n, n.check()
 }
 
-func (n news) check() error {
+func (n stepReport) check() error {
 	cleaned, _ := audit.CleanText(n.Reason, maxReason)
 	switch {
 	case !slices.Contains([]cases.StepState{cases.Accepted, cases.SupplementNeeded, cases.Decided, cases.Overdue},
@@ -108,7 +108,7 @@ func (n news) check() error {
 }
 
 // shows reports whether a step already says what n says.
-func (st *step) shows(n news) bool {
+func (st *step) shows(n stepReport) bool {
 	if n.State == cases.Overdue {
 		return st.OverdueReason == n.Reason
 	}
@@ -116,14 +116,14 @@ func (st *step) shows(n news) bool {
 }
 
 // allows reports whether n can follow the step's state.
-func (st *step) allows(n news) bool {
+func (st *step) allows(n stepReport) bool {
 	if st.State == cases.Referred {
 		return n.State == cases.Accepted || n.State == cases.Overdue
 	}
 	return st.accepted()
 }
 
-func (st *step) apply(n news, now time.Time) {
+func (st *step) apply(n stepReport, now time.Time) {
 	switch {
 	case n.State == cases.Overdue:
 		st.OverdueReason = n.Reason
@@ -134,7 +134,7 @@ func (st *step) apply(n news, now time.Time) {
 	}
 }
 
-func (s *Service) checkReport(ctx context.Context, by cases.Caller, r *record, st *step, n news,
+func (s *Service) checkReport(ctx context.Context, by cases.Caller, r *record, st *step, n stepReport,
 	who cases.Staff) error {
 	if !st.allows(n) {
 		return conflict("a step is referred when the earlier ones are approved, then accepted, then decided",
@@ -161,10 +161,10 @@ func (s *Service) checkReport(ctx context.Context, by cases.Caller, r *record, s
 	return s.checkApproval(ctx, r, st.ID)
 }
 
-// applyNews records a report at the lead, and starts or cancels the steps that waited for it. signed is the other
+// applyReport records a report at the lead, and starts or cancels the steps that waited for it. signed is the other
 // department's message, if there is one.
-func (j *Joint) applyNews(ctx context.Context, r *record, st *step, n news, signed []byte) error {
-	days, err := j.service.workdays(ctx)
+func (j *Joint) applyReport(ctx context.Context, r *record, st *step, n stepReport, signed []byte) error {
+	days, err := j.workdays(ctx)
 	if err != nil {
 		return err
 	}
@@ -181,7 +181,7 @@ func (j *Joint) applyNews(ctx context.Context, r *record, st *step, n news, sign
 	if err == nil {
 		err = j.settleSteps(r, days)
 	}
-	r.announce(before)
+	r.notifySteps(before)
 	return err
 }
 
@@ -214,9 +214,9 @@ func (j *Joint) setStep(r *record, st *step, state cases.StepState, reason strin
 	return j.appendLink(r, link{Step: st.ID, State: string(state), Reason: reason, By: r.Self})
 }
 
-// announce tells each department what the lead has changed in its steps: their start, due date or cancellation.
+// notifySteps tells each department what the lead has changed in its steps: their start, due date or cancellation.
 // A department that has only cancelled steps left closes its part.
-func (r *record) announce(before []step) {
+func (r *record) notifySteps(before []step) {
 	for _, p := range r.Peers {
 		var m message
 		m.Close = !slices.ContainsFunc(r.stepsOf(p.Dept), func(st *step) bool { return st.State != cases.Cancelled })
@@ -243,7 +243,7 @@ func (j *Joint) cancelSteps(r *record, dept exchange.Dept, reason string) error 
 		}
 	}
 	err := j.settleSteps(r, calendar.Shipped()) // it refers nothing, so it needs no due date
-	r.announce(before)
+	r.notifySteps(before)
 	return err
 }
 
@@ -271,8 +271,8 @@ func (j *Joint) recall(r *record, dept exchange.Dept) error {
 	return err
 }
 
-// closeJoint cancels what is unfinished in a joint case. The lead also ends its history.
-func (j *Joint) closeJoint(r *record) error {
+// close cancels what is unfinished in a joint case. The lead also ends its history.
+func (j *Joint) close(r *record) error {
 	if !r.leads() || len(r.Steps) == 0 {
 		r.cancelOwnSteps("", j.party.Clock())
 		return nil

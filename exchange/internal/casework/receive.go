@@ -20,12 +20,12 @@ func (j *Joint) Receive(ctx context.Context, from exchange.Dept, sealed []byte) 
 	}
 	id := m.Referral
 	if m.forLead() {
-		if id, err = j.referred(m.Referral); err != nil {
+		if id, err = j.store.referred(m.Referral); err != nil {
 			return err
 		}
 	}
-	defer j.service.lock(id)()
-	r, err := j.service.load(id)
+	defer j.store.lock(id)()
+	r, err := j.store.load(id)
 	if exchange.Is(err, exchange.NotFound) && m.Refer != nil && !m.forLead() {
 		r, err = j.acceptReferral(ctx, from, id, m.Refer)
 	}
@@ -38,24 +38,24 @@ func (j *Joint) Receive(ctx context.Context, from exchange.Dept, sealed []byte) 
 	}
 	if r.State == cases.Open && p.isNew(j.party.Engine, m) || m.Close && r.awaitsLead() {
 		if m.News != nil {
-			err = j.receiveNews(ctx, r, from, *m.News, signed)
+			err = j.receiveReport(ctx, r, from, *m.News, signed)
 		} else if len(m.Mismatches) > 0 {
 			err = j.receiveVerdicts(ctx, r, from, cases.NameDiffers, m.Mismatches)
 		} else if len(m.Matches) > 0 {
 			err = j.receiveVerdicts(ctx, r, from, cases.NameMatched, m.Matches)
 		} else {
-			err = j.receiveOrder(ctx, r, m)
+			err = j.receiveFromLead(ctx, r, m)
 		}
 		if err == nil {
-			_ = j.service.followRejections(ctx, r) // a rejection counts even without the ledger; advance retries
-			err = j.service.save(r, j.party.Clock())
+			_ = j.local.FollowRejections(ctx, r) // a rejection counts even without the ledger; advance retries
+			err = j.store.save(r, j.party.Clock())
 		}
 	}
 	if err != nil || m.Refer == nil && m.Extend == nil && !m.Close {
 		return err
 	}
 	// Register or withdraw the consents before the lead reports that to the person.
-	if _, err := j.service.advance(ctx, r); err != nil {
+	if _, err := j.local.Advance(ctx, r); err != nil {
 		return err
 	}
 	if m.Close && slices.ContainsFunc(r.ownBases(), (*basis).live) {
@@ -85,9 +85,9 @@ func (j *Joint) openMessage(ctx context.Context, from exchange.Dept, sealed []by
 	return m, signed, nil
 }
 
-// receiveNews applies a department's report at the lead. One that has crossed a cancellation is dropped. A restored
+// receiveReport applies a department's report at the lead. One that has crossed a cancellation is dropped. A restored
 // department may repeat reports, or decide a step again, and a restored lead may have missed some.
-func (j *Joint) receiveNews(ctx context.Context, r *record, from exchange.Dept, n news, signed []byte) error {
+func (j *Joint) receiveReport(ctx context.Context, r *record, from exchange.Dept, n stepReport, signed []byte) error {
 	st := r.step(n.Step)
 	if st == nil || r.stepSpec(st.ID).Department != from {
 		return invalid("", "", "the step is not the sender's")
@@ -102,11 +102,11 @@ func (j *Joint) receiveNews(ctx context.Context, r *record, from exchange.Dept, 
 	if st.shows(n) || st.State.Ended() && !redecided {
 		return nil
 	}
-	return j.applyNews(ctx, r, st, n, signed)
+	return j.applyReport(ctx, r, st, n, signed)
 }
 
-// receiveOrder applies a message from the lead.
-func (j *Joint) receiveOrder(ctx context.Context, r *record, m message) error {
+// receiveFromLead applies a message from the lead.
+func (j *Joint) receiveFromLead(ctx context.Context, r *record, m message) error {
 	if r.State == cases.Closed {
 		r.endPart("", j.party.Clock())
 		return nil
@@ -114,18 +114,18 @@ func (j *Joint) receiveOrder(ctx context.Context, r *record, m message) error {
 	if err := j.receiveNames(ctx, r, m.Names); err != nil {
 		return err
 	}
-	for _, told := range m.Steps {
-		st := r.step(told.ID)
+	for _, sent := range m.Steps {
+		st := r.step(sent.ID)
 		if st == nil {
 			continue
 		}
-		st.Due = told.Due
-		if starts := st.State == cases.Pending && told.State == cases.Referred; starts {
+		st.Due = sent.Due
+		if starts := st.State == cases.Pending && sent.State == cases.Referred; starts {
 			r.emit(exchange.EventCaseReferred)
-		} else if st.State.Ended() || told.State != cases.Cancelled {
+		} else if st.State.Ended() || sent.State != cases.Cancelled {
 			continue
 		}
-		st.State, st.Changed = told.State, j.party.Clock().Unix()
+		st.State, st.Changed = sent.State, j.party.Clock().Unix()
 		r.emit(exchange.EventCaseProgress)
 	}
 	if len(m.Form) > 0 {
@@ -141,7 +141,7 @@ func (j *Joint) receiveOrder(ctx context.Context, r *record, m message) error {
 	}
 	if w := m.Withdraw; w != nil && r.basis(w.Basis) != nil {
 		// The lead has checked the officer or the login.
-		if err := j.service.endConsent(ctx, r, r.basis(w.Basis), w.Kind, exchange.Heard{LoggedIn: true}); err != nil {
+		if err := j.local.EndConsent(ctx, r, r.basis(w.Basis), w.Kind, exchange.Heard{LoggedIn: true}); err != nil {
 			return err
 		}
 	}

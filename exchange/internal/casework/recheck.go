@@ -67,7 +67,7 @@ func (c *rechecker) changed(now rights) func(*record) bool {
 // step brings the open cases up to date with the ledger.
 func (c *rechecker) step(ctx context.Context) error {
 	s := c.service
-	if first, err := s.openIDs(1); err != nil || len(first) == 0 {
+	if first, err := s.store.openIDs(1); err != nil || len(first) == 0 {
 		return err
 	}
 	now, err := readRights(ctx, s.party)
@@ -75,7 +75,7 @@ func (c *rechecker) step(ctx context.Context) error {
 	if err != nil || affected == nil {
 		return err
 	}
-	ids, err := s.openIDs(math.MaxInt)
+	ids, err := s.store.openIDs(math.MaxInt)
 	if err != nil {
 		return err
 	}
@@ -87,7 +87,7 @@ func (c *rechecker) step(ctx context.Context) error {
 			return nil // no case can be read now, so the next step starts again
 		}
 		// The case's own job reports the failure, and retries.
-		if err := s.cfg.DB.Commit(s.due.Enqueue(id[:], s.party.Clock())); err != nil {
+		if err := s.cfg.DB.Commit(s.store.due.Enqueue(id[:], s.party.Clock())); err != nil {
 			return err
 		}
 	}
@@ -98,7 +98,7 @@ func (c *rechecker) step(ctx context.Context) error {
 // recheck advances a case if it reads differently than it is stored.
 func (c *rechecker) recheck(ctx context.Context, id ledger.ID, affected func(*record) bool) error {
 	s := c.service
-	stored, _, err := s.cases.Get(id[:])
+	stored, _, err := s.store.cases.Get(id[:])
 	if err != nil || !affected(&stored) {
 		return err
 	}
@@ -112,8 +112,8 @@ func (c *rechecker) recheck(ctx context.Context, id ledger.ID, affected func(*re
 		slices.EqualFunc(read.Needs, stored.Needs, sameStatus) {
 		return nil
 	}
-	defer s.lock(id)()
-	r, err := s.load(id)
+	defer s.store.lock(id)()
+	r, err := s.store.load(id)
 	if err == nil {
 		_, err = s.advance(ctx, r)
 	}

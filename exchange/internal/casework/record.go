@@ -62,11 +62,11 @@ type record struct {
 	Delivered []message `cbor:"48,keyasint,omitempty"` // kept for a department that loses them in a restore
 	Unmarked  []line    `cbor:"49,keyasint,omitempty"` // withdrawn, and not yet marked on the ledger
 
-	pending pending
+	pending pending `cbor:"-"`
 	// locked lists the needs whose clerk is suspended, so that the calling system may not read them. See reread.
-	locked []cases.Ref
+	locked []cases.Ref `cbor:"-"`
 	// awaited has the needs that a restored node may not read until their holder responds, each with its error.
-	awaited map[cases.Ref]error
+	awaited map[cases.Ref]error `cbor:"-"`
 }
 
 // pending is what the next commit writes beside the record.
@@ -97,8 +97,6 @@ type sheet struct {
 	Witnesses  []authority.Ticket `cbor:"8,keyasint,omitempty"`
 	Reused     bool               `cbor:"9,keyasint,omitempty"` // an earlier case has one of its scans
 	Signer     *confirmedSigner   `cbor:"10,keyasint,omitempty"`
-
-	numbering *numbering // while an extension's sheet is being written
 }
 
 // The states of a line.
@@ -159,7 +157,7 @@ type need struct {
 	Retained int64  `cbor:"12,keyasint,omitempty"` // until when that response may be kept
 	Renewed  int64  `cbor:"13,keyasint,omitempty"` // when its last extension was planned
 
-	verdict cases.NameState // of a response that has just arrived, until noteName applies it
+	verdict cases.NameState `cbor:"-"` // of a response that has just arrived, until noteName applies it
 }
 
 type formValue struct {
@@ -190,16 +188,6 @@ func (r *record) emit(t exchange.EventType) {
 	if !slices.Contains(r.pending.events, t) {
 		r.pending.events = append(r.pending.events, t)
 	}
-}
-
-// find returns the first matching element of list, or nil.
-func find[T any](list []T, match func(*T) bool) *T {
-	for i := range list {
-		if match(&list[i]) {
-			return &list[i]
-		}
-	}
-	return nil
 }
 
 func (r *record) person(party string) *person {
@@ -280,24 +268,12 @@ func (r *record) scope(b *basis) authority.Record {
 func (r *record) covered(b *basis) exchange.Covered {
 	scope := r.scope(b)
 	return exchange.Covered{Provider: b.Provider, Subject: scope.Subject, Matter: scope.Matter, Case: scope.Case,
-		Purposes: scope.Purposes, Views: scope.Views, Params: scope.Params, NotAfter: r.basisEnd(b),
+		Purposes: scope.Purposes, Views: scope.Views, Params: scope.Params, NotAfter: r.basisExpiry(b),
 		MaxReads: b.MaxReads, Unit: r.Unit}
 }
 
-// askedOn returns the day to which a need's periods are relative. Holders' rules permit only recent periods, so an
+// requestedOn returns the day to which a need's periods are relative. Holders' rules permit only recent periods, so an
 // extension moves it.
-func (r *record) askedOn(n *need) time.Time { return time.Unix(cmp.Or(n.Renewed, r.Created), 0) }
+func (r *record) requestedOn(n *need) time.Time { return time.Unix(cmp.Or(n.Renewed, r.Created), 0) }
 
-func (r *record) params(n *need) exchange.Params { return r.spec(n.ID).ParamsAt(r.askedOn(n)) }
-
-// union appends the values that list lacks.
-func union[T comparable](list []T, values ...T) []T {
-	for _, v := range values {
-		if !slices.Contains(list, v) {
-			list = append(list, v)
-		}
-	}
-	return list
-}
-
-func title(t matter.Text, l lang.Language) string { return lang.Text(t).In(l) }
+func (r *record) params(n *need) exchange.Params { return r.spec(n.ID).ParamsAt(r.requestedOn(n)) }

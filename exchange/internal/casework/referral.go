@@ -74,13 +74,13 @@ func (r *record) referralTitles(dept exchange.Dept, p *person) (steps, fields []
 	return steps, fields
 }
 
-// startJoint starts the first steps of a case that is being opened, and queues a referral for each other department.
+// start starts the first steps of a case that is being opened, and queues a referral for each other department.
 // All of them get it at once, so that every consent is on the ledger, and can be withdrawn, from the first day.
-func (j *Joint) startJoint(ctx context.Context, r *record) error {
+func (j *Joint) start(ctx context.Context, r *record) error {
 	if len(r.Steps) == 0 {
 		return nil
 	}
-	days, err := j.service.workdays(ctx)
+	days, err := j.workdays(ctx)
 	if err == nil {
 		err = j.appendLink(r, link{State: string(cases.Open), By: r.Self})
 	}
@@ -300,7 +300,7 @@ func (j *Joint) checkReferredConsent(ctx context.Context, r *record, b *basis, w
 		err = j.cfg.Consents.CheckSheet(ctx, *c)
 	}
 	if err == nil {
-		err = j.service.checkScansAgain(ctx, r, b)
+		err = j.local.CheckScans(ctx, r, b)
 	}
 	if err != nil && !final(err) {
 		return err
@@ -328,7 +328,7 @@ func (j *Joint) checkUnused(ctx context.Context, r *record, b *basis) error {
 		return party.LedgerError("casework.Receive", err)
 	}
 	referred, _, errEntry := j.party.Ledger.Lookup(r.Matter.Lead, r.ID)
-	_, used, errIndex := j.service.lookUp([]byte(refPrefix + b.Authority))
+	_, used, errIndex := j.store.byRef(b.Authority)
 	if err := errors.Join(errEntry, errIndex); err != nil {
 		return err
 	}

@@ -5,27 +5,17 @@ import (
 	"slices"
 	"time"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
 )
 
-func (s *Service) get(by cases.Caller, id string) (*record, error) {
-	parsed, err := ledger.ParseID(id)
-	if err != nil {
-		return nil, noCase()
-	}
-	if parsed, err = s.resolve(parsed); err != nil {
-		return nil, err
-	}
-	return s.owned(by, parsed)
-}
-
 // Case returns one of the caller's cases. It reads every response from the broker again, so it shows a withdrawal or a
 // revocation as soon as the ledger has it.
 func (s *Service) Case(ctx context.Context, by cases.Caller, id string) (cases.Case, error) {
-	r, err := s.get(by, id)
+	r, err := s.store.get(by, id)
 	if err != nil {
 		return cases.Case{}, err
 	}
@@ -33,18 +23,18 @@ func (s *Service) Case(ctx context.Context, by cases.Caller, id string) (cases.C
 	if err != nil {
 		return cases.Case{}, err
 	}
-	return s.report(ctx, r, got, by.Language)
+	return s.describe(ctx, r, got, by.Language)
 }
 
 // read brings r up to date without saving it, and returns its responses.
-func (s *Service) read(ctx context.Context, r *record) (*answers, error) {
+func (s *Service) read(ctx context.Context, r *record) (*responses, error) {
 	if err := s.planNameChecks(ctx, r); err != nil {
 		return nil, err
 	}
 	if err := s.survey(ctx, r); err != nil {
 		return nil, err
 	}
-	got := &answers{}
+	got := &responses{}
 	if err := s.reread(ctx, r, got); err != nil {
 		return nil, err
 	}
@@ -57,15 +47,7 @@ func (s *Service) read(ctx context.Context, r *record) (*answers, error) {
 // Progress returns what one party may see of a case that this department leads. A case of other people gives the same
 // error as one that does not exist.
 func (s *Service) Progress(ctx context.Context, by cases.Caller, q cases.Lookup) (cases.Progress, error) {
-	key, err := s.numberKey(q.Case)
-	if err != nil {
-		return cases.Progress{}, err
-	}
-	id, _, err := s.lookUp(key)
-	if err != nil {
-		return cases.Progress{}, err
-	}
-	r, err := s.load(id)
+	r, err := s.store.byNumber(q.Case)
 	if err != nil {
 		return cases.Progress{}, err
 	}
@@ -77,7 +59,7 @@ func (s *Service) Progress(ctx context.Context, by cases.Caller, q cases.Lookup)
 }
 
 func (s *Service) progress(ctx context.Context, r *record, p *person, l lang.Language) (cases.Progress, error) {
-	steps, err := s.reportSteps(ctx, r, l)
+	steps, err := s.joint.reportSteps(ctx, r, l)
 	out := cases.Progress{Matter: r.Matter.Matter, Title: title(r.Matter.Title, l), Case: r.Number,
 		Lead: r.Matter.Lead, State: r.State, Steps: pendingWithdrawals(steps), Bring: []cases.Bring{}}
 	if !r.hiddenFrom(p.Party) {
@@ -91,10 +73,10 @@ func (s *Service) progress(ctx context.Context, r *record, p *person, l lang.Lan
 func (r *record) summary(now time.Time, l lang.Language) cases.Summary {
 	return cases.Summary{ID: r.ID.String(), State: r.State, Matter: r.Matter.Matter, Version: r.Matter.Version,
 		Title: title(r.Matter.Title, l), Case: r.Number, Lead: r.Matter.Lead, Created: time.Unix(r.Created, 0).UTC(),
-		Ready: r.Ready, Ends: r.end(), Ending: r.ending(now)}
+		Ready: r.Ready, Ends: r.firstExpiry(), Ending: r.expiresSoon(now)}
 }
 
-func (s *Service) report(ctx context.Context, r *record, got *answers, l lang.Language) (cases.Case, error) {
+func (s *Service) describe(ctx context.Context, r *record, got *responses, l lang.Language) (cases.Case, error) {
 	c := cases.Case{Summary: r.summary(s.party.Clock(), l), Expires: time.Unix(r.NotAfter, 0).UTC(),
 		Needs: []cases.Need{}, Bring: r.toBring(l), Form: r.form(got, l), Decision: r.Decision.report()}
 	if r.Extends != nil {
@@ -124,7 +106,7 @@ func (s *Service) report(ctx context.Context, r *record, got *answers, l lang.La
 		out := cases.Need{Ref: n.ref(), Title: title(spec.Title, l), Origin: string(spec.Origin),
 			Required: !spec.Optional,
 			Step:     spec.Step, Holder: n.Holder, Item: spec.Item, Status: n.Status, Cause: string(n.Cause),
-			Reason: n.Reason, Exchange: n.Exchange, Answer: got.of(n), Ends: r.needEnd(&r.Needs[i])}
+			Reason: n.Reason, Exchange: n.Exchange, Answer: got.of(n), Ends: r.needExpiry(&r.Needs[i])}
 		if r.State != cases.Closed {
 			out.Remedy = n.Cause.remedy(texts, law, l)
 		}
@@ -145,7 +127,7 @@ func (s *Service) report(ctx context.Context, r *record, got *answers, l lang.La
 	if c.ToSign, err = s.reportBatches(r); err != nil {
 		return c, err
 	}
-	c.Steps, err = s.reportSteps(ctx, r, l)
+	c.Steps, err = s.joint.reportSteps(ctx, r, l)
 	return c, err
 }
 
@@ -227,7 +209,7 @@ func (r *record) lacks(n *need) bool {
 }
 
 // ready reports whether this department can decide.
-func (r *record) ready(got *answers) bool {
+func (r *record) ready(got *responses) bool {
 	if r.doubtedParty() != nil || len(r.locked) > 0 || len(r.awaited) > 0 {
 		return false
 	}
@@ -243,4 +225,27 @@ func (r *record) ready(got *answers) bool {
 		from := r.field(f.Party, f.Field).Need
 		return f.Required && f.Value == "" && (from == "" || r.current(from))
 	})
+}
+
+// Open returns a page of the caller's open cases and of the referrals that no system has accepted, oldest first.
+// A page may be short although there is a next one.
+func (s *Service) Open(ctx context.Context, by cases.Caller, p exchange.Page) ([]cases.Summary, string, error) {
+	ids, next, err := s.store.openPage(p)
+	if err != nil {
+		return nil, "", err
+	}
+	var page []*record
+	for _, id := range ids {
+		if r, err := s.store.owned(by, id); err == nil {
+			page = append(page, r)
+		} else if !exchange.Is(err, exchange.NotFound) {
+			return nil, "", err
+		}
+	}
+	s.rechecks.refresh(ctx, page)
+	list := []cases.Summary{}
+	for _, r := range page {
+		list = append(list, r.summary(s.party.Clock(), by.Language))
+	}
+	return list, next, nil
 }

@@ -39,13 +39,13 @@ func (s *Service) writeSheets(ctx context.Context, r *record) error {
 	}
 	var extended *record
 	if r.Extends != nil {
-		if extended, err = s.load(r.Extends.ID); err != nil {
+		if extended, err = s.store.load(r.Extends.ID); err != nil {
 			return err
 		}
 	}
 	for i := range r.People {
 		p := &r.People[i]
-		sh := &sheet{Version: w.Version(), Withdrawal: w.Withdrawal()}
+		sh := &draftSheet{sheet: &sheet{Version: w.Version(), Withdrawal: w.Withdrawal()}}
 		if extended != nil {
 			sh.numbering = newNumbering(r, extended, p.Party)
 		}
@@ -80,16 +80,23 @@ func (s *Service) writeSheets(ctx context.Context, r *record) error {
 		sh.addText(strings.Join(append(duties, w.Declaration()), "\n\n"))
 		root := authority.SheetRoot(s.party.Engine, sh.Blocks)
 		sh.Root = hex.EncodeToString(root[:])
-		sh.Signature, p.Sheet = w.Signature(sh.Root), sh
+		sh.Signature = w.Signature(sh.Root)
+		p.Sheet = sh.sheet
 	}
 	return nil
 }
 
-func (sh *sheet) addText(text string) {
+// A draftSheet is a sheet that is being written.
+type draftSheet struct {
+	*sheet
+	numbering *numbering // only in an extension
+}
+
+func (sh *draftSheet) addText(text string) {
 	sh.Blocks = append(sh.Blocks, authority.Block{Salt: party.Nonce(), Text: text})
 }
 
-func (sh *sheet) addLine(l line, text string, terms *authority.Terms) {
+func (sh *draftSheet) addLine(l line, text string, terms *authority.Terms) {
 	l.State = unticked
 	if sh.numbering != nil {
 		l.Number = sh.numbering.assign(l)
@@ -100,7 +107,7 @@ func (sh *sheet) addLine(l line, text string, terms *authority.Terms) {
 }
 
 // addConsent adds the main line of a basis and, if it has sensitive fields, the line for those.
-func (sh *sheet) addConsent(w notice.SheetWriter, r *record, b *basis, retain string,
+func (sh *draftSheet) addConsent(w notice.SheetWriter, r *record, b *basis, retain string,
 	catalogue []exchange.CatalogueItem) {
 	scope := r.scope(b)
 	main := authority.Terms{Subject: scope.Subject, Provider: b.Provider, Grantee: b.Grantee, Matter: scope.Matter,
@@ -195,7 +202,7 @@ func (sh *sheet) paragraphs() (list []string) {
 
 // Sheet returns the paragraphs of a person's sheet as they were shown, and their language.
 func (s *Service) Sheet(_ context.Context, by cases.Caller, id, party string) ([]string, string, error) {
-	r, err := s.get(by, id)
+	r, err := s.store.get(by, id)
 	if err != nil {
 		return nil, "", err
 	}

@@ -53,8 +53,8 @@ func (r *record) requester(n *need) staff {
 	return r.staffFor(n)
 }
 
-// question returns the request for the current attempt at a need, with its signatures if it has any.
-func (r *record) question(n *need, b *basis) exchange.Question {
+// request returns the request for the current attempt at a need, with its signatures if it has any.
+func (r *record) request(n *need, b *basis) exchange.Question {
 	q := r.content(n)
 	by := r.requester(n)
 	if signed := r.signedAttempt(n); signed != nil && len(signed.Signatures) > 0 {

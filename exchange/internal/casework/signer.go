@@ -47,9 +47,9 @@ func (s *Service) confirmSigner(ctx context.Context, r *record, signed *cases.Si
 	}
 	d := *claimed
 	if known := r.person(signed.Party).Sheet.Signer; known != nil && known.Actor == d.Subject {
-		if holds, err := s.cfg.Consents.MayAct(ctx, c.Subject, d.Subject, &known.Ref); err != nil {
+		if valid, err := s.cfg.Consents.MayAct(ctx, c.Subject, d.Subject, &known.Ref); err != nil {
 			return err
-		} else if holds {
+		} else if valid {
 			d.Relationship = &known.Ref
 		}
 	}
@@ -65,10 +65,10 @@ func (s *Service) confirmSigner(ctx context.Context, r *record, signed *cases.Si
 	if confirmed.Relationship == d.Relationship {
 		return nil
 	}
-	draft, err := s.load(r.ID) // r has the application entered, which may yet be refused
+	draft, err := s.store.load(r.ID) // r has the application entered, which may yet be refused
 	if err != nil {
 		return err
 	}
 	draft.person(signed.Party).Sheet.Signer = &confirmedSigner{d.Subject, *confirmed.Relationship}
-	return s.commit(draft)
+	return s.store.commit(draft)
 }

@@ -12,8 +12,8 @@ import (
 // Spared counts the submitted cases that began in [from, to), the materials that this department needed for them, and
 // those of them that nobody had to bring. It reads every case that is kept.
 func (s *Service) Spared(ctx context.Context, from, to time.Time) (count, materials, spared int, err error) {
-	err = s.cases.Each(func(key []byte, _ time.Time) error {
-		r, found, err := s.cases.Get(key)
+	err = s.store.cases.Each(func(key []byte, _ time.Time) error {
+		r, found, err := s.store.cases.Get(key)
 		if err != nil || !found || r.State == cases.Draft || r.Created < from.Unix() || r.Created >= to.Unix() {
 			return cmp.Or(err, ctx.Err())
 		}

@@ -132,19 +132,19 @@ func (r *record) skipDeclinedSteps() error {
 	})
 }
 
-func (s *Service) workdays(ctx context.Context) (calendar.Calendar, error) {
-	base, err := s.party.Baseline(ctx)
+func (j *Joint) workdays(ctx context.Context) (calendar.Calendar, error) {
+	base, err := j.party.Baseline(ctx)
 	if err != nil || base == nil {
 		return calendar.Shipped(), err
 	}
 	return calendar.Shipped().With(base.Calendar...)
 }
 
-func (s *Service) reportSteps(ctx context.Context, r *record, l lang.Language) (list []cases.Step, err error) {
+func (j *Joint) reportSteps(ctx context.Context, r *record, l lang.Language) (list []cases.Step, err error) {
 	if len(r.Steps) == 0 {
 		return nil, nil
 	}
-	days, err := s.workdays(ctx)
+	days, err := j.workdays(ctx)
 	for _, st := range r.Steps {
 		spec := r.stepSpec(st.ID)
 		out := cases.Step{ID: st.ID, Title: title(spec.Title, l), Department: spec.Department, After: spec.After,
@@ -156,7 +156,7 @@ func (s *Service) reportSteps(ctx context.Context, r *record, l lang.Language) (
 		if st.Due != 0 && st.State != cases.Cancelled {
 			at := out.Changed
 			if st.running() {
-				at = s.party.Clock()
+				at = j.party.Clock()
 			}
 			out.Due = time.Unix(st.Due, 0).UTC()
 			out.Overdue, out.DaysLate = !at.Before(out.Due), days.Late(calendar.Deadline{End: out.Due}, at)

@@ -128,14 +128,14 @@ func (s *Service) admit(ctx context.Context, by cases.Caller, r *record, a cases
 func (s *Service) open(ctx context.Context, by cases.Caller, r *record, law profile.Profile,
 	a cases.Application) (err error) {
 	defer s.cfg.DB.Lock("case number\x00" + string(r.Number))()
-	if r.NumberKey, err = s.unusedNumber(r.Number); err != nil {
+	if r.NumberKey, err = s.store.unusedNumber(r.Number); err != nil {
 		return err
 	}
 	r.State, r.Staff, r.Expires = cases.Open, staff(a.Staff), s.cfg.KeptUntil(law, s.party.Clock()).Unix()
-	if err := s.joint.startJoint(ctx, r); err != nil {
+	if err := s.joint.start(ctx, r); err != nil {
 		return err
 	}
-	if err := s.save(r, s.party.Clock().Add(firstPause)); err != nil {
+	if err := s.store.save(r, s.party.Clock().Add(firstPause)); err != nil {
 		return err
 	}
 	s.party.Log.Info("case opened", "system", by.System, "id", r.ID.String(), "matter", string(r.Matter.Matter))

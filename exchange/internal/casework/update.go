@@ -29,7 +29,7 @@ func (s *Service) update(ctx context.Context, by cases.Caller, r *record, u case
 		return cases.Case{}, err
 	}
 	if len(u.Retry) > 0 { // a revocation may not have reached the stored case yet
-		if err := s.reread(ctx, r, &answers{}); err != nil {
+		if err := s.reread(ctx, r, &responses{}); err != nil {
 			return cases.Case{}, err
 		}
 	}
@@ -63,7 +63,7 @@ func (s *Service) update(ctx context.Context, by cases.Caller, r *record, u case
 // saveAndAdvance makes a caller's change durable before it acts on it.
 func (s *Service) saveAndAdvance(ctx context.Context, r *record, by cases.Caller) (cases.Case, error) {
 	r.Pause = 0
-	if err := s.save(r, s.party.Clock().Add(firstPause)); err != nil {
+	if err := s.store.save(r, s.party.Clock().Add(firstPause)); err != nil {
 		return cases.Case{}, err
 	}
 	return s.advanceAndReport(ctx, r, by)

@@ -27,6 +27,6 @@ func WatchedShares(ctx context.Context, n *Node) (governance.ShareStanding, erro
 
 // CounterHasDuties reports whether the console's counter may request materials on a statutory duty.
 func CounterHasDuties(ctx context.Context, n *Node) bool {
-	desk, _ := n.domains.casework.Cases.Desk(ctx, "", lang.Of("en")) // the right is the same for every operator
+	desk, _ := n.domains.casework.Counter.Desk(ctx, "", lang.Of("en")) // the right is the same for every operator
 	return desk.Caller.Duties
 }

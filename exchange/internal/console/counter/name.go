@@ -42,7 +42,7 @@ func (r counter) confirmName(v casework.View, party string) error {
 	}
 	name := cases.NameConfirmation{Party: party, Reason: reason, Number: r.Form.As("again", party+"-again"),
 		Officers: []exchange.Operator{r.desk.Clerk.Operator, signing.OperatorOf(witness)}}
-	if err := r.desk.CheckName(r.Context(), v.ID, name); err != nil {
+	if err := r.desk.CheckName(r.Context(), r.desk.Caller, v.ID, name); err != nil {
 		return r.explain(err)
 	}
 	s := statement("name", v, enteredAgain(p),
@@ -58,6 +58,6 @@ func (r counter) confirmName(v casework.View, party string) error {
 		requests = append(requests, request)
 	}
 	return r.collect(requests, func(ctx context.Context) (string, error) {
-		return caseAddress(v.ID), r.explain(r.desk.ConfirmName(ctx, v.ID, name, statements))
+		return caseAddress(v.ID), r.explain(r.desk.ConfirmName(ctx, r.desk.Caller, v.ID, name, statements))
 	})
 }

@@ -151,14 +151,14 @@ func (r counter) submit(v casework.View) error {
 	if len(witnessed) > 0 {
 		s := statement("witness", v, witnessed...)
 		witness := r.Statement(s, func(ctx context.Context, s signing.Signed) (string, error) {
-			return "", r.desk.KeepWitness(ctx, v.ID, canon.MustMarshal(s))
+			return "", r.desk.KeepWitness(ctx, r.desk.Caller, v.ID, canon.MustMarshal(s))
 		})
 		if witness.Signer, err = r.colleague("witness"); err != nil {
 			return err
 		}
 		requests = append(requests, witness)
 	}
-	err = r.desk.Check(r.Context(), a)
+	err = r.desk.Check(r.Context(), r.desk.Caller, a)
 	conflict := exchange.Is(err, exchange.Conflict) && !signerPointer.MatchString(exchange.AsError(err).Pointer)
 	switch {
 	case conflict && v.Extends != "":

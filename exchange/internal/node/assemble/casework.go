@@ -23,7 +23,8 @@ import (
 // Casework is matters, cases and joint cases.
 type Casework struct {
 	Part
-	Cases *casework.Service
+	Cases   *casework.Service
+	Counter *casework.Counter
 }
 
 // NewCasework wires the casework domain.
@@ -34,10 +35,11 @@ func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(
 	requestOf := func(ctx context.Context, id string) (grounds.Request, error) {
 		return broker.RequestOf(ctx, b.Broker, id)
 	}
+	exchanges := b.Service.WithBackends(server.Config{}).Exchanges
 	service := casework.New(casework.Config{Party: p, DB: p.DB, Consents: b.Consents, Matters: matters,
-		Exchanges: b.Service.WithBackends(server.Config{}).Exchanges, Journal: core.Events.Journal, Audit: b.Views.Record,
+		Exchanges: exchanges, Journal: core.Events.Journal, Audit: b.Views.Record,
 		Send: b.Host.Peers.Joint, KeptUntil: b.Host.Config.Retention.RecordsUntil, Recalled: privacy.Recalls.Recalled,
-		Call: b.Host.Peers.JointCall, Relied: relied, MayAsk: mayAsk, CounterDuties: counterDuties,
+		Call: b.Host.Peers.JointCall, Relied: relied, MayAsk: mayAsk,
 		RequestOf: requestOf, CancelWatches: supply.Watches.CancelAbout})
 	b.Service.OnCorrection(service.CheckResponse)
 	b.Consents.Admit = service.Admit
@@ -45,7 +47,9 @@ func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(
 	b.Consents.Custody = service
 	b.Consents.HasStep = matters.HasStep
 	certificates := newCertificates(b, privacy, service)
-	return Casework{Cases: service, Part: Part{
+	desks := casework.NewCounter(casework.CounterConfig{Service: service, Party: p, Answered: exchanges.Answered,
+		Audit: b.Views.Record, Duties: counterDuties})
+	return Casework{Cases: service, Counter: desks, Part: Part{
 		Owners:  []lifecycle.Owner{service.Owner()},
 		Jobs:    []Job{service.Run},
 		Metrics: func(s metrics.Scrape) { s.Queues(service.QueueStats()) },
@@ -53,9 +57,9 @@ func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(
 			f.API.Matters, f.API.Cases = matters, service
 			f.API.CaseNames = service
 			f.API.Certificates = certificates
-			f.Console.Counter = counter{service, matters, f.API.Files, supply.Matches, certificates}
+			f.Console.Counter = counter{desks, matters, f.API.Files, supply.Matches, certificates}
 			f.Peer.Joint = service.Joint()
-			f.Peer.JointCall = service.Joint().Answer
+			f.Peer.JointCall = service.Joint().HandleCall
 			admin.ListPendingWithdrawals().Handle(f.Admin, NoInput(service.Joint().PendingWithdrawals))
 			admin.Standing().Handle(f.Admin, anyCaller(snapshotWithUses(b, service)))
 			admin.PublishMatters().Handle(f.Admin, NoInput(b.Publisher.PublishMatters))
@@ -97,7 +101,7 @@ func snapshotWithUses(
 
 // counter gives the console the backends of the API.
 type counter struct {
-	*casework.Service
+	*casework.Counter
 	*definition.Registry
 	files        server.Files
 	matches      *match.Service
