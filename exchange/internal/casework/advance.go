@@ -5,55 +5,21 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/casework/casefile"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
 
-// responses holds the valid responses of a case for the length of one call.
-type responses struct {
-	mu     sync.Mutex
-	byNeed map[cases.Ref]*exchange.Answer
-}
-
-func (a *responses) put(n *need, response exchange.Answer) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.byNeed == nil {
-		a.byNeed = map[cases.Ref]*exchange.Answer{}
-	}
-	a.byNeed[n.ref()] = &response
-}
-
-func (a *responses) of(n *need) *exchange.Answer {
-	if a == nil {
-		return nil
-	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return a.byNeed[n.ref()]
-}
-
-// ownBases returns the legal bases that this department registers.
-func (r *record) ownBases() (list []*basis) {
-	for i := range r.Bases {
-		if b := &r.Bases[i]; b.Grantee == r.Self && (b.Consent != nil || b.Kind == exchange.BasisStatutoryDuty) {
-			list = append(list, b)
-		}
-	}
-	return list
-}
-
 // advance does what is left to do in a case, and saves it with the time of the next attempt. Every action has an
 // idempotency key that follows from the stored case, so an interrupted call can be repeated. The caller holds the lock.
-func (s *Service) advance(ctx context.Context, r *record) (*responses, error) {
-	before, got := slices.Clone(r.Needs), &responses{}
+func (s *Service) advance(ctx context.Context, r *casefile.Record) (*casefile.Responses, error) {
+	before, got := slices.Clone(r.Needs), &casefile.Responses{}
 	failure := s.stopUnsendable(ctx, r)
 	if failure == nil {
 		failure = s.pursue(ctx, r, got)
@@ -62,24 +28,24 @@ func (s *Service) advance(ctx context.Context, r *record) (*responses, error) {
 	ctx, cancel := context.WithTimeout(ctx, roundTimeout) // its own, since a silent holder uses up that of pursue
 	defer cancel()
 	unread := s.reread(ctx, r, got)
-	failure = errors.Join(failure, unread, r.whyAwaited(), s.combineNotices(r, before), s.joint.noteOverdue(r))
+	failure = errors.Join(failure, unread, whyAwaited(r), s.combineNotices(r, before), s.joint.NoteOverdue(r))
 	failure = errors.Join(failure, s.followRejections(ctx, r))
 	if r.State == cases.Open {
 		failure = errors.Join(failure, s.markLines(ctx, r))
-		s.joint.forwardNames(r)
-		s.joint.reportVerdicts(r)
-		r.noteChanges(before) // even if a response is unread: the next call compares with what is saved now
+		s.joint.ForwardNames(r)
+		s.joint.ReportVerdicts(r)
+		noteChanges(r, before) // even if a response is unread: the next call compares with what is saved now
 		if unread == nil {
-			r.noteReady(got)
+			noteReady(r, got)
 		}
-		r.warnOfExpiry(s.party.Clock())
+		warnOfExpiry(r, s.party.Clock())
 	} else {
 		failure = errors.Join(failure, s.releaseNoted(ctx, r), s.markClosed(ctx, r))
 	}
-	due := earlier(r.nextDeadline(), r.nextWarning(s.party.Clock()))
-	if failure != nil || find(r.Needs, func(n *need) bool { return n.Task != "" }) != nil {
+	due := casefile.Earlier(nextDeadline(r), nextWarning(r, s.party.Clock()))
+	if failure != nil || casefile.Find(r.Needs, func(n *casefile.Need) bool { return n.Task != "" }) != nil {
 		r.Pause = int64(jobs.Backoff(time.Duration(r.Pause), firstPause, longestPause))
-		due = earlier(due, s.party.Clock().Add(time.Duration(r.Pause)))
+		due = casefile.Earlier(due, s.party.Clock().Add(time.Duration(r.Pause)))
 	} else {
 		r.Pause = 0
 	}
@@ -87,49 +53,53 @@ func (s *Service) advance(ctx context.Context, r *record) (*responses, error) {
 		context.DeadlineExceeded) && ctx.Err() == nil {
 		s.party.Log.Warn("failed to continue a case", "id", r.ID.String(), "err", failure)
 	}
-	return got, errors.Join(s.store.save(r, due), unread)
+	return got, errors.Join(s.store.Save(r, due), unread)
 }
 
 // pursue does what is left to do for each party. Parties share no need and no legal basis.
-func (s *Service) pursue(ctx context.Context, r *record, got *responses) error {
-	bases := map[string][]*basis{}
-	for _, b := range r.ownBases() {
+func (s *Service) pursue(ctx context.Context, r *casefile.Record, got *casefile.Responses) error {
+	bases := map[string][]*casefile.Basis{}
+	for _, b := range r.OwnBases() {
 		bases[b.Party] = append(bases[b.Party], b)
 	}
-	return concurrently(r.People, func(p person) error { return s.pursueParty(ctx, r, p.Party, bases[p.Party], got) })
+	return casefile.Concurrently(r.People, func(p casefile.Person) error {
+		return s.pursueParty(ctx, r, p.Party, bases[p.Party], got)
+	})
 }
 
 // pursueParty checks a party's name, and then sends at once the requests that the result permits.
-func (s *Service) pursueParty(ctx context.Context, r *record, party string, bases []*basis, got *responses) error {
+func (s *Service) pursueParty(ctx context.Context, r *casefile.Record, party string, bases []*casefile.Basis,
+	got *casefile.Responses) error {
 	if r.State == cases.Open && r.System != "" && !s.cfg.MayAsk(r.System) { // withdrawals still take effect
-		err := concurrently(bases, func(b *basis) error { return s.dropUnwanted(ctx, r, b) })
+		err := casefile.Concurrently(bases, func(b *casefile.Basis) error { return s.dropUnwanted(ctx, r, b) })
 		return errors.Join(errNoAccess(), err)
 	}
 	tried, checkErr := s.checkName(ctx, r, party, got)
-	name := r.nameOf(party)
-	due := map[string][]*need{} // by basis
-	for _, n := range r.ownNeedsOf(party) {
+	name := r.NameOf(party)
+	due := map[string][]*casefile.Need{} // by basis
+	for _, n := range r.OwnNeedsOf(party) {
 		switch {
 		case slices.Contains(tried, n):
-		case r.sendable(n) && !name.State.Cleared(), n.Cause == notSubmitted && r.basis(n.Basis).waitsFor(name):
-			n.Cause = awaitsName
+		case sendable(r, n) && !name.State.Cleared(),
+			n.Cause == casefile.NotSubmitted && r.Basis(n.Basis).WaitsFor(name):
+			n.Cause = casefile.AwaitsName
 		default:
 			due[n.Basis] = append(due[n.Basis], n)
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, roundTimeout)
 	defer cancel()
-	err := concurrently(bases, func(b *basis) error {
+	err := casefile.Concurrently(bases, func(b *casefile.Basis) error {
 		if r.State == cases.Closed {
 			return s.closeBasis(ctx, r, b, name)
 		}
-		if b.waitsFor(name) {
+		if b.WaitsFor(name) {
 			return nil
 		}
 		return errors.Join(s.registerAndRequest(ctx, r, b, due[b.ID], got), s.dropUnwanted(ctx, r, b))
 	})
-	for _, n := range r.ownNeedsOf(party) {
-		r.noteName(n)
+	for _, n := range r.OwnNeedsOf(party) {
+		noteName(r, n)
 	}
 	return errors.Join(checkErr, err)
 }
@@ -141,56 +111,52 @@ func errNoAccess() error {
 }
 
 // sendable reports whether a need is waiting, still wanted, and has an officer.
-func (r *record) sendable(n *need) bool {
-	return n.requested() && !r.stepEnded(n) && r.staffFor(n).Operator != "" && n.Cause != noClerk
+func sendable(r *casefile.Record, n *casefile.Need) bool {
+	return n.Requested() && !r.StepEnded(n) && r.StaffFor(n).Operator != "" && n.Cause != casefile.NoClerk
 }
 
-// waitsFor reports whether a basis stays off the ledger because it may be about somebody else. A digital signature
-// proves whose consent it is, and has to be registered within a day.
-func (b *basis) waitsFor(name nameResult) bool {
-	doubted := name.failed() || name.State == cases.NameUnchecked
-	return doubted && !b.Registered && (b.Consent == nil || b.Consent.Collection.Own == nil)
-}
-
-func (s *Service) registerAndRequest(ctx context.Context, r *record, b *basis, needs []*need, got *responses) error {
+func (s *Service) registerAndRequest(ctx context.Context, r *casefile.Record, b *casefile.Basis, needs []*casefile.Need,
+	got *casefile.Responses) error {
 	if err := s.register(ctx, r, b); err != nil {
 		return err
 	}
-	return concurrently(needs, func(n *need) error { return s.request(ctx, r, b, n, got) })
+	return casefile.Concurrently(needs, func(n *casefile.Need) error { return s.request(ctx, r, b, n, got) })
 }
 
 // advanceAndReport is advance for a caller, whose going away does not interrupt it.
-func (s *Service) advanceAndReport(ctx context.Context, r *record, by cases.Caller) (cases.Case, error) {
+func (s *Service) advanceAndReport(ctx context.Context, r *casefile.Record, by cases.Caller) (cases.Case, error) {
 	got, err := s.advance(context.WithoutCancel(ctx), r)
 	if err != nil {
 		return cases.Case{}, err
 	}
-	return s.describe(ctx, r, got, by.Language)
+	return s.Describe(ctx, r, got, by.Language)
 }
 
 // register puts a legal basis on the ledger: a consent at once, so that it can be withdrawn, and a duty when an officer
 // has taken on one of its needs. If it is refused, its needs have to be brought.
-func (s *Service) register(ctx context.Context, r *record, b *basis) (err error) {
-	takenOn := func(n *need) bool { return (n.requested() || n.Cause == nameConfirmed) && r.staffFor(n).Operator != "" }
-	switch needs := r.needsOn(b); {
+func (s *Service) register(ctx context.Context, r *casefile.Record, b *casefile.Basis) (err error) {
+	takenOn := func(n *casefile.Need) bool {
+		return (n.Requested() || n.Cause == casefile.NameConfirmed) && r.StaffFor(n).Operator != ""
+	}
+	switch needs := r.NeedsOn(b); {
 	case b.Registered || b.Ended:
 		return nil
 	case b.Consent != nil:
 		err = s.registerConsent(ctx, r, b)
 	case slices.ContainsFunc(needs, takenOn):
 		err = s.registerDuty(ctx, r, b)
-	case r.leads() && r.State == cases.Open && slices.ContainsFunc(needs, r.awaitsStep):
+	case r.Leads() && r.State == cases.Open && slices.ContainsFunc(needs, r.AwaitsStep):
 		// If the matter moves meanwhile, this shows the holder that the case is older.
-		return s.cfg.Consents.OpenCase(ctx, r.Number, b.Provider, r.person(b.Party).Subject)
+		return s.cfg.Consents.OpenCase(ctx, r.Number, b.Provider, r.Person(b.Party).Subject)
 	default:
 		return nil
 	}
-	b.Registered, b.Ended = err == nil, final(err)
-	for _, n := range r.needsOn(b) {
-		if n.requested() && b.Ended {
-			n.set(cases.MustBring, cause(exchange.AsError(err).Code))
-		} else if n.requested() && err != nil && n.Cause != noClerk {
-			n.Cause = noLedger
+	b.Registered, b.Ended = err == nil, casefile.Final(err)
+	for _, n := range r.NeedsOn(b) {
+		if n.Requested() && b.Ended {
+			n.Set(cases.MustBring, casefile.Cause(exchange.AsError(err).Code))
+		} else if n.Requested() && err != nil && n.Cause != casefile.NoClerk {
+			n.Cause = casefile.NoLedger
 		}
 	}
 	if b.Ended {
@@ -199,13 +165,11 @@ func (s *Service) register(ctx context.Context, r *record, b *basis) (err error)
 	return err
 }
 
-func (r *record) awaitsStep(n *need) bool { return n.requested() && !r.stepEnded(n) }
-
-func (s *Service) registerConsent(ctx context.Context, r *record, b *basis) error {
+func (s *Service) registerConsent(ctx context.Context, r *casefile.Record, b *casefile.Basis) error {
 	err := s.checkScansAgain(ctx, r, b)
-	for _, n := range r.needsOn(b) {
-		if n.requested() && final(err) {
-			n.set(cases.MustBring, consentWithdrawn)
+	for _, n := range r.NeedsOn(b) {
+		if n.Requested() && casefile.Final(err) {
+			n.Set(cases.MustBring, casefile.ConsentWithdrawn)
 		}
 	}
 	if err != nil {
@@ -214,75 +178,76 @@ func (s *Service) registerConsent(ctx context.Context, r *record, b *basis) erro
 	return s.cfg.Consents.RegisterSheet(ctx, r.System, r.Unit, *b.Consent)
 }
 
-func (s *Service) registerDuty(ctx context.Context, r *record, b *basis) error {
+func (s *Service) registerDuty(ctx context.Context, r *casefile.Record, b *casefile.Basis) error {
 	planned, err := ledger.ParseID(b.ID)
 	if err != nil {
-		return invalid("", "", "the id of a legal basis is malformed")
+		return casefile.Invalid("", "", "the id of a legal basis is malformed")
 	}
-	form := exchange.DutyForm{Statutes: r.scope(b).Statute, Covered: r.covered(b)}
+	form := exchange.DutyForm{Statutes: r.Scope(b).Statute, Covered: r.Covered(b)}
 	info, err := s.cfg.Consents.RegisterPlannedDuty(ctx, r.System, planned, form)
 	b.Authority = info.ID
 	return err
 }
 
 // request asks the holder for a need that is waiting. The broker retries what cannot be answered yet.
-func (s *Service) request(ctx context.Context, r *record, b *basis, n *need, got *responses) error {
-	spec, handler := r.spec(n.ID), r.staffFor(n)
-	if st := r.step(spec.Step); !n.requested() || st != nil && st.State.Ended() {
+func (s *Service) request(ctx context.Context, r *casefile.Record, b *casefile.Basis, n *casefile.Need,
+	got *casefile.Responses) error {
+	spec, handler := r.Spec(n.ID), r.StaffFor(n)
+	if st := r.Step(spec.Step); !n.Requested() || st != nil && st.State.Ended() {
 		return s.cancelTask(ctx, r, n)
 	}
 	if handler.Operator == "" {
-		n.Cause = notAccepted
+		n.Cause = casefile.NotAccepted
 		return nil
 	}
-	if n.Cause == noClerk {
+	if n.Cause == casefile.NoClerk {
 		return nil
 	}
 	key := fmt.Sprintf("case\x00%s\x00%s\x00%s\x00%d", r.ID, n.Party, n.ID, n.Attempt)
-	a, err := s.cfg.Exchanges.AskLater(ctx, r.System, key, r.request(n, b))
+	a, err := s.cfg.Exchanges.AskLater(ctx, r.System, key, requestFor(r, n, b))
 	switch {
-	case final(err):
+	case casefile.Final(err):
 		n.Task = ""
-		n.set(cases.MustBring, cause(exchange.AsError(err).Code))
+		n.Set(cases.MustBring, casefile.Cause(exchange.AsError(err).Code))
 	case err != nil:
-		n.Cause = holderUnavailable
+		n.Cause = casefile.HolderUnavailable
 		return err
 	case a.Outcome == exchange.Undecided:
 		n.Task = a.ID
 		n.Cause = s.awaited(ctx, b)
 	case a.Outcome == exchange.Refused:
 		n.Task, n.Exchange = "", a.ID
-		n.verdict = verdictOf(a)
-		n.set(cases.Denied, cause(a.Reasons[0].Code))
+		n.Verdict = verdictOf(a)
+		n.Set(cases.Denied, casefile.Cause(a.Reasons[0].Code))
 	default:
 		n.Task, n.Exchange = "", a.ID
-		n.verdict = verdictOf(a)
-		r.take(n, a, got)
+		n.Verdict = verdictOf(a)
+		takeResponse(r, n, a, got)
 	}
 	return nil
 }
 
 // awaited returns why a request on a basis has no response yet.
-func (s *Service) awaited(ctx context.Context, b *basis) cause {
+func (s *Service) awaited(ctx context.Context, b *casefile.Basis) casefile.Cause {
 	if b.Consent == nil {
-		return holderUnavailable
+		return casefile.HolderUnavailable
 	}
 	if actor, ref := b.Consent.Representative(); ref != nil && ctx.Err() == nil {
 		if _, err := s.cfg.Consents.MayAct(ctx, b.Consent.Subject, actor, ref); err != nil {
-			return registerDown
+			return casefile.RegisterDown
 		}
 	}
 	switch info, err := s.cfg.Consents.Status(ctx, b.Authority); {
 	case err != nil || info.State != string(policy.StatePending):
-		return holderUnavailable
+		return casefile.HolderUnavailable
 	case b.Kind == exchange.BasisDeceased:
-		return heirUnconfirmed
+		return casefile.HeirUnconfirmed
 	}
-	return unconfirmed
+	return casefile.Unconfirmed
 }
 
 // cancelTask stops the broker's retries for a need that is no longer wanted.
-func (s *Service) cancelTask(ctx context.Context, r *record, n *need) error {
+func (s *Service) cancelTask(ctx context.Context, r *casefile.Record, n *casefile.Need) error {
 	if n.Task == "" {
 		return nil
 	}
@@ -294,8 +259,8 @@ func (s *Service) cancelTask(ctx context.Context, r *record, n *need) error {
 }
 
 // combineNotices leaves each person one notice for the responses that have arrived since before.
-func (s *Service) combineNotices(r *record, before []need) error {
-	return concurrently(r.People, func(p person) error {
+func (s *Service) combineNotices(r *casefile.Record, before []casefile.Need) error {
+	return casefile.Concurrently(r.People, func(p casefile.Person) error {
 		var ids []ledger.ID
 		for i, n := range r.Needs {
 			if id, err := ledger.ParseID(n.Exchange); err == nil && n.Party == p.Party &&
@@ -308,29 +273,29 @@ func (s *Service) combineNotices(r *record, before []need) error {
 }
 
 // noteChanges emits the events for what has changed since before.
-func (r *record) noteChanges(before []need) {
+func noteChanges(r *casefile.Record, before []casefile.Need) {
 	for i, n := range r.Needs {
 		if n.Status == before[i].Status {
 			continue
 		}
 		if n.Status == cases.Invalid {
-			r.emit(exchange.EventCaseStopped)
+			r.Emit(exchange.EventCaseStopped)
 		} else {
-			r.emit(exchange.EventCaseChanged)
+			r.Emit(exchange.EventCaseChanged)
 		}
 	}
 }
 
 // noteReady emits an event when the case becomes ready or ceases to be, and when a suspension starts or ends.
-func (r *record) noteReady(got *responses) {
-	ready := r.ready(got)
+func noteReady(r *casefile.Record, got *casefile.Responses) {
+	ready := r.IsReady(got)
 	if ready && !r.Ready {
-		r.emit(exchange.EventCaseReady)
+		r.Emit(exchange.EventCaseReady)
 	}
-	locked := len(r.locked) > 0
-	stopped := slices.Contains(r.pending.events, exchange.EventCaseStopped)
+	locked := len(r.LockedNeeds) > 0
+	stopped := slices.Contains(r.Pending.Events, exchange.EventCaseStopped)
 	if r.Ready && !ready && !stopped || locked != r.Locked {
-		r.emit(exchange.EventCaseChanged)
+		r.Emit(exchange.EventCaseChanged)
 	}
 	r.Ready = ready
 	r.Locked = locked
@@ -338,13 +303,13 @@ func (r *record) noteReady(got *responses) {
 
 // resumeDue continues the cases whose next attempt is due.
 func (s *Service) resumeDue(ctx context.Context) error {
-	return s.store.due.RunOnce(ctx, func(ctx context.Context, job jobs.Job[time.Time]) error {
+	return s.store.Due.RunOnce(ctx, func(ctx context.Context, job jobs.Job[time.Time]) error {
 		id := ledger.ID(job.Key)
-		defer s.store.lock(id)()
-		if at, due, err := s.store.dueAt.Get(job.Key); err != nil || !due || at.After(s.party.Clock()) {
+		defer s.store.Lock(id)()
+		if at, due, err := s.store.DueAt.Get(job.Key); err != nil || !due || at.After(s.party.Clock()) {
 			return err // a caller has advanced it meanwhile
 		}
-		r, err := s.store.load(id)
+		r, err := s.store.Load(id)
 		if err == nil {
 			_, err = s.advance(ctx, r)
 		}
@@ -360,28 +325,29 @@ func (s *Service) follow(_ context.Context, e exchange.Event) error {
 	default:
 		return nil
 	}
-	id, used, err := s.store.byRef(e.Ref)
+	id, used, err := s.store.ByRef(e.Ref)
 	if err != nil || !used {
 		return err
 	}
-	defer s.store.lock(id)()
-	r, err := s.store.load(id)
+	defer s.store.Lock(id)()
+	r, err := s.store.Load(id)
 	if exchange.Is(err, exchange.NotFound) {
 		return nil
-	} else if err != nil || r.State != cases.Open && (e.Type != exchange.EventExchangeCorrected || !r.awaitsLead()) {
+	} else if err != nil || r.State != cases.Open && (e.Type != exchange.EventExchangeCorrected || !r.AwaitsLead()) {
 		return err
 	}
 	switch e.Type {
 	case exchange.EventExchangeCorrected:
-		if n := find(r.Needs, func(n *need) bool { return n.Exchange == e.Ref && n.readable() }); n != nil {
-			n.set(cases.Invalid, corrected)
+		usesIt := func(n *casefile.Need) bool { return n.Exchange == e.Ref && n.Readable() }
+		if n := casefile.Find(r.Needs, usesIt); n != nil {
+			n.Set(cases.Invalid, casefile.Corrected)
 			r.Ready = false
-			r.emit(exchange.EventCaseStopped)
+			r.Emit(exchange.EventCaseStopped)
 		}
 	case exchange.EventAuthorityWithdrawn, exchange.EventAuthorityDisowned:
-		if b := find(r.Bases, func(b *basis) bool { return b.Authority == e.Ref }); b != nil {
-			r.withdrawBasis(b, cases.MainLine)
+		if b := casefile.Find(r.Bases, func(b *casefile.Basis) bool { return b.Authority == e.Ref }); b != nil {
+			r.WithdrawBasis(b, cases.MainLine)
 		}
 	}
-	return s.store.save(r, s.party.Clock())
+	return s.store.Save(r, s.party.Clock())
 }

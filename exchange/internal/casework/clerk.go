@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/casework/casefile"
 	"xinqiao/policy/matter"
 )
 
@@ -12,16 +13,16 @@ import (
 
 // Check returns the error that submitting a draft would give, so that nobody is asked to sign in vain.
 func (s *Service) Check(ctx context.Context, by cases.Caller, a cases.Application) error {
-	_, err := s.change(ctx, by, a.Plan, func(r *record) (cases.Case, error) {
+	_, err := s.change(ctx, by, a.Plan, func(r *casefile.Record) (cases.Case, error) {
 		return cases.Case{}, s.check(ctx, by, r, a)
 	})
 	return err
 }
 
-func (s *Service) check(ctx context.Context, by cases.Caller, r *record, a cases.Application) (err error) {
+func (s *Service) check(ctx context.Context, by cases.Caller, r *casefile.Record, a cases.Application) (err error) {
 	if r.Extends == nil {
-		_, err = s.store.unusedNumber(r.Number)
-	} else if c, missing := s.store.owned(by, r.Extends.ID); missing != nil {
+		_, err = s.store.UnusedNumber(r.Number)
+	} else if c, missing := s.store.Owned(by, r.Extends.ID); missing != nil {
 		err = missing
 	} else {
 		err = s.checkUnchanged(ctx, c, r)
@@ -36,7 +37,7 @@ func (s *Service) check(ctx context.Context, by cases.Caller, r *record, a cases
 	if err := s.apply(ctx, r, law, a); err != nil {
 		return err
 	}
-	if err := r.checkDuties(by, ""); err != nil {
+	if err := checkDuties(r, by, ""); err != nil {
 		return err
 	}
 	return s.checkScans(r, a.Sheets)
@@ -44,10 +45,10 @@ func (s *Service) check(ctx context.Context, by cases.Caller, r *record, a cases
 
 // KeepWitness stores the signed statement of a draft's witness for as long as the case.
 func (s *Service) KeepWitness(ctx context.Context, by cases.Caller, id string, statement []byte) error {
-	_, err := s.change(ctx, by, id, func(r *record) (cases.Case, error) {
+	_, err := s.change(ctx, by, id, func(r *casefile.Record) (cases.Case, error) {
 		sealed, err := s.party.Keys.SealLocal("witness", r.ID[:], statement)
 		if err == nil && r.State == cases.Draft {
-			err = s.store.keepWitness(r.ID, sealed)
+			err = s.store.KeepWitness(r.ID, sealed)
 		}
 		return cases.Case{}, err
 	})
@@ -56,7 +57,7 @@ func (s *Service) KeepWitness(ctx context.Context, by cases.Caller, id string, s
 
 // CheckName returns the error that ConfirmName would give, so that nobody is asked to sign in vain.
 func (s *Service) CheckName(ctx context.Context, by cases.Caller, id string, c cases.NameConfirmation) error {
-	r, err := s.store.get(by, id)
+	r, err := s.store.Get(by, id)
 	if err == nil {
 		_, err = s.checkConfirmations(ctx, r, []cases.NameConfirmation{c})
 	}
@@ -64,10 +65,11 @@ func (s *Service) CheckName(ctx context.Context, by cases.Caller, id string, c c
 }
 
 // ConfirmName confirms a name, and keeps the two officers' signed statements with the case.
-func (s *Service) ConfirmName(ctx context.Context, by cases.Caller, id string, c cases.NameConfirmation, statements [2][]byte) error {
-	_, err := s.change(ctx, by, id, func(r *record) (cases.Case, error) {
-		if r.confirmable(c.Party) {
-			r.nameCheck(c.Party).Statements = statements[:]
+func (s *Service) ConfirmName(ctx context.Context, by cases.Caller, id string, c cases.NameConfirmation,
+	statements [2][]byte) error {
+	_, err := s.change(ctx, by, id, func(r *casefile.Record) (cases.Case, error) {
+		if confirmable(r, c.Party) {
+			r.NameCheck(c.Party).Statements = statements[:]
 		}
 		return s.update(ctx, by, r, cases.Update{Names: []cases.NameConfirmation{c}})
 	})
@@ -75,56 +77,58 @@ func (s *Service) ConfirmName(ctx context.Context, by cases.Caller, id string, c
 }
 
 // Replan is Plan for a case that replaces old. The draft keeps the form values and the papers of that case.
-func (s *Service) Replan(ctx context.Context, by cases.Caller, p cases.Plan, old *record) (cases.Case, error) {
+func (s *Service) Replan(ctx context.Context, by cases.Caller, p cases.Plan, old *casefile.Record) (cases.Case, error) {
 	r, err := s.newDraft(ctx, by, p)
 	if err != nil {
 		return cases.Case{}, err
 	}
-	r.keepEntries(old)
+	keepEntries(r, old)
 	return s.finishPlan(ctx, by, r, p)
 }
 
 // keepEntries copies what people have handed in or stated. It leaves out what came from a register under a number
 // that has now changed, and any value that amends a response, since the new case does not have that response.
-func (r *record) keepEntries(old *record) {
+func keepEntries(r *casefile.Record, old *casefile.Record) {
 	for _, was := range old.Needs {
-		n := r.need(was.ref())
+		n := r.Need(was.Ref())
 		if n == nil || was.Status != cases.Supplied {
 			continue
 		}
-		sameNumber := r.person(n.Party).Subject.Same(old.person(n.Party).Subject)
-		if origin := r.spec(n.ID).Origin; sameNumber || origin == matter.Upload || origin == matter.Declared {
-			n.set(cases.Supplied, "")
+		sameNumber := r.Person(n.Party).Subject.Same(old.Person(n.Party).Subject)
+		if origin := r.Spec(n.ID).Origin; sameNumber || origin == matter.Upload || origin == matter.Declared {
+			n.Set(cases.Supplied, "")
 			n.Reason = was.Reason
 			n.Values = was.Values
 		}
 	}
 	for _, v := range old.Form {
-		source := old.need(cases.Ref{Party: v.Party, Need: old.field(v.Party, v.Field).Need})
+		source := old.Need(cases.Ref{Party: v.Party, Need: old.Field(v.Party, v.Field).Need})
 		amends := source != nil && source.Exchange != "" && source.Status != cases.Denied
-		if r.field(v.Party, v.Field) != nil && !amends {
+		if r.Field(v.Party, v.Field) != nil && !amends {
 			r.Form = append(r.Form, v)
 		}
 	}
 }
 
 // dropCounterDuties has people bring what a counter may not request.
-func (r *record) dropCounterDuties(by cases.Caller) {
+func dropCounterDuties(r *casefile.Record, by cases.Caller) {
 	for i := range r.Needs {
-		if n := &r.Needs[i]; IsCounter(by.System) && !by.Duties && r.onDuty(n) {
-			n.set(cases.MustBring, dutySwitchedOff)
+		if n := &r.Needs[i]; casefile.IsCounter(by.System) && !by.Duties && r.OnDuty(n) {
+			n.Set(cases.MustBring, casefile.DutySwitchedOff)
 		}
 	}
 }
 
 // checkCounterDuties refuses a counter's call that starts a request on a statutory duty, unless the department permits
 // that and the case has a witness.
-func (s *Service) checkCounterDuties(r *record, by cases.Caller, started func(*need) bool) error {
-	if !IsCounter(by.System) || find(r.Needs, func(n *need) bool { return r.onDuty(n) && started(n) }) == nil {
+func (s *Service) checkCounterDuties(r *casefile.Record, by cases.Caller, started func(*casefile.Need) bool) error {
+	startsDuty := func(n *casefile.Need) bool { return r.OnDuty(n) && started(n) }
+	if !casefile.IsCounter(by.System) || casefile.Find(r.Needs, startsDuty) == nil {
 		return nil
 	}
-	_, witnessed, err := s.store.witness(r.ID)
-	witnessed = witnessed || slices.ContainsFunc(r.Extensions, func(e extension) bool { return e.Witness != nil })
+	_, witnessed, err := s.store.Witness(r.ID)
+	witnessed = witnessed || slices.ContainsFunc(r.Extensions,
+		func(e casefile.Extension) bool { return e.Witness != nil })
 	if err == nil && (!witnessed || !by.Duties) {
 		return dutyRefused()
 	}
@@ -132,6 +136,6 @@ func (s *Service) checkCounterDuties(r *record, by cases.Caller, started func(*n
 }
 
 func dutyRefused() error {
-	return invalid("/duties", "take paper, or plan a new case",
+	return casefile.Invalid("/duties", "take paper, or plan a new case",
 		"statutory duties are switched off at the counter, or this case has no witness")
 }

@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/casework/casefile"
 	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/ledger"
 )
@@ -21,8 +22,8 @@ const (
 func markedResults() []string { return []string{"", cases.Approved, cases.Rejected, cases.Withdrawn} }
 
 // markClosed puts a case's closing on the ledger, unless that has been done.
-func (s *Service) markClosed(ctx context.Context, r *record) error {
-	if due, err := s.store.awaitsMark(r.ID); err != nil || !due {
+func (s *Service) markClosed(ctx context.Context, r *casefile.Record) error {
+	if due, err := s.store.AwaitsMark(r.ID); err != nil || !due {
 		return err
 	}
 	mark := lifecycle.Mark{Topic: closedTopic, ID: r.ID}
@@ -32,31 +33,31 @@ func (s *Service) markClosed(ctx context.Context, r *record) error {
 	if err := s.party.Mark(ctx, mark); err != nil {
 		return err
 	}
-	return s.store.noteMarked(r.ID)
+	return s.store.NoteMarked(r.ID)
 }
 
 // replayClosing closes a case that a restore has reopened, or deletes the draft that it was made from.
 func (s *Service) replayClosing(mark lifecycle.Mark) error {
-	defer s.store.lock(mark.ID)()
-	r, err := s.store.load(mark.ID)
+	defer s.store.Lock(mark.ID)()
+	r, err := s.store.Load(mark.ID)
 	switch {
 	case exchange.Is(err, exchange.NotFound):
 		return nil
 	case err != nil || r.State == cases.Closed:
 		return err
 	case r.State == cases.Draft:
-		return s.store.delete(r)
+		return s.store.Delete(r)
 	}
 	results := markedResults()
 	if i := int(mark.Value & (1<<resultBits - 1)); i > 0 && i < len(results) {
-		r.Decision = &decision{Result: results[i], At: mark.Value >> resultBits}
+		r.Decision = &casefile.Decision{Result: results[i], At: mark.Value >> resultBits}
 	}
-	if err := s.joint.close(r); err != nil {
+	if err := s.joint.Close(r); err != nil {
 		return err
 	}
-	r.close()
-	r.pending.closed = false // the ledger has its mark
-	return s.store.save(r, s.party.Clock())
+	r.Close()
+	r.Pending.Closed = false // the ledger has its mark
+	return s.store.Save(r, s.party.Clock())
 }
 
 // The withdrawal of another department's line is marked, because the ledger may show nothing of it yet. So is that of
@@ -70,13 +71,13 @@ func markedLines() []cases.LineKind {
 }
 
 // markLines puts the withdrawals of a case's lines on the ledger. The caller holds the lock, and saves the case.
-func (s *Service) markLines(ctx context.Context, r *record) error {
+func (s *Service) markLines(ctx context.Context, r *casefile.Record) error {
 	for len(r.Unmarked) > 0 {
 		l := r.Unmarked[0]
 		if err := s.withdrawScans(ctx, r, l); err != nil {
 			return err
 		}
-		mark := lifecycle.Mark{Topic: lineTopic, ID: r.markID(l), Value: int64(slices.Index(markedLines(), l.Kind))}
+		mark := lifecycle.Mark{Topic: lineTopic, ID: markID(r, l), Value: int64(slices.Index(markedLines(), l.Kind))}
 		if err := s.party.Mark(ctx, mark); err != nil {
 			return err
 		}
@@ -86,11 +87,11 @@ func (s *Service) markLines(ctx context.Context, r *record) error {
 }
 
 // markID returns the id of a line's consent or referral, or the zero id if it has none.
-func (r *record) markID(l line) (id ledger.ID) {
-	if p := r.peer(l.Recipient); p != nil && l.Kind == cases.ReferralLine {
+func markID(r *casefile.Record, l casefile.Line) (id ledger.ID) {
+	if p := r.Peer(l.Recipient); p != nil && l.Kind == cases.ReferralLine {
 		return p.Referral
 	}
-	if b := r.basis(l.Basis); b != nil {
+	if b := r.Basis(l.Basis); b != nil {
 		id, _ = ledger.ParseID(b.Authority)
 	}
 	return id
@@ -102,25 +103,25 @@ func (s *Service) replayWithdrawal(mark lifecycle.Mark) error {
 	if mark.Value < 0 || mark.Value >= int64(len(kinds)) {
 		return nil
 	}
-	id, found, err := s.store.byLine(kinds[mark.Value], mark.ID)
+	id, found, err := s.store.ByLine(kinds[mark.Value], mark.ID)
 	if err != nil || !found {
 		return err
 	}
-	return s.store.changeOpen(id, func(r *record) error {
+	return s.store.ChangeOpen(id, func(r *casefile.Record) error {
 		for _, p := range r.People {
 			if p.Sheet == nil {
 				continue
 			}
-			marked := func(l *line) bool {
-				return l.State == agreed && l.Kind == kinds[mark.Value] && r.markID(*l) == mark.ID
+			marked := func(l *casefile.Line) bool {
+				return l.State == casefile.LineAgreed && l.Kind == kinds[mark.Value] && markID(r, *l) == mark.ID
 			}
-			switch l := find(p.Sheet.Lines, marked); {
+			switch l := casefile.Find(p.Sheet.Lines, marked); {
 			case l == nil:
 			case l.Recipient == r.Self:
-				r.withdrawOwnBasis(r.basis(l.Basis), l.Kind)
+				withdrawOwnBasis(r, r.Basis(l.Basis), l.Kind)
 				return nil
 			default:
-				return s.joint.withdrawLine(r, *l)
+				return s.joint.WithdrawLine(r, *l)
 			}
 		}
 		return nil

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"slices"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/casework/casefile"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
@@ -16,26 +16,13 @@ import (
 
 // A case belongs to its department. This file keeps it going when its officers, or the holders of its materials, leave.
 
-// A post is the place on the roster in which an officer took on their part of a case.
-type post struct {
-	Officer     exchange.Operator `cbor:"1,keyasint"`
-	Supervising bool              `cbor:"2,keyasint,omitempty"`
-	Role        exchange.Role     `cbor:"3,keyasint"`
-	Unit        exchange.Unit     `cbor:"4,keyasint,omitempty"`
-	Ticket      gm.Digest         `cbor:"5,keyasint"` // which a suspension strikes
-}
-
-func (s *Service) postOf(t authority.Ticket, supervising bool) post {
-	return post{Officer: t.Operator, Supervising: supervising, Role: t.Role, Unit: t.Unit,
+func (s *Service) postOf(t authority.Ticket, supervising bool) casefile.Post {
+	return casefile.Post{Officer: t.Operator, Supervising: supervising, Role: t.Role, Unit: t.Unit,
 		Ticket: t.Digest(s.party.Engine)}
 }
 
-func (r *record) post(officer exchange.Operator, supervising bool) *post {
-	return find(r.Posts, func(p *post) bool { return p.Officer == officer && p.Supervising == supervising })
-}
-
-func (r *record) notePost(p post) {
-	if old := r.post(p.Officer, p.Supervising); old != nil {
+func notePost(r *casefile.Record, p casefile.Post) {
+	if old := r.Post(p.Officer, p.Supervising); old != nil {
 		*old = p
 	} else {
 		r.Posts = append(r.Posts, p)
@@ -44,7 +31,7 @@ func (r *record) notePost(p post) {
 
 // left reports whether one of the officers is suspended, off the roster, or in another post than when they took on
 // their part of the case.
-func (s *Service) left(ctx context.Context, r *record, by staff) (bool, error) {
+func (s *Service) left(ctx context.Context, r *casefile.Record, by casefile.Staff) (bool, error) {
 	for i, officer := range []exchange.Operator{by.Operator, by.Supervisor} {
 		supervising := i > 0
 		if officer == "" {
@@ -56,7 +43,7 @@ func (s *Service) left(ctx context.Context, r *record, by staff) (bool, error) {
 		} else if err != nil {
 			return false, err
 		}
-		then := r.post(officer, supervising)
+		then := r.Post(officer, supervising)
 		moved := then != nil && (then.Role != t.Role || then.Unit != t.Unit)
 		if moved || !supervising && r.Unit != "" && t.Unit != r.Unit {
 			return true, nil
@@ -67,9 +54,9 @@ func (s *Service) left(ctx context.Context, r *record, by staff) (bool, error) {
 
 // lockedOut reports whether a calling system may not read a need, because the clerk who handles it is suspended. A
 // system names no reader, so it reads for that clerk. A counter checks each reader itself.
-func (s *Service) lockedOut(ctx context.Context, r *record, n *need) (bool, error) {
-	clerk := r.staffFor(n).Operator
-	if IsCounter(r.System) || clerk == "" {
+func (s *Service) lockedOut(ctx context.Context, r *casefile.Record, n *casefile.Need) (bool, error) {
+	clerk := r.StaffFor(n).Operator
+	if casefile.IsCounter(r.System) || clerk == "" {
 		return false, nil
 	}
 	_, err := s.party.ActiveTicket(ctx, "casework.staff", "", clerk, false)
@@ -78,7 +65,7 @@ func (s *Service) lockedOut(ctx context.Context, r *record, n *need) (bool, erro
 	}
 	listed := slices.ContainsFunc(s.party.Roster(), func(t authority.Ticket) bool { return t.Operator == clerk })
 	unknown := errors.Is(err, party.ErrNoRoster) || errors.Is(err, party.ErrNoTickets)
-	then := r.post(clerk, false)
+	then := r.Post(clerk, false)
 	if listed || unknown || then == nil {
 		return listed || unknown, nil
 	}
@@ -91,13 +78,14 @@ func (s *Service) lockedOut(ctx context.Context, r *record, n *need) (bool, erro
 }
 
 // checkLead refuses a plan whose matter has moved to another department since it was made.
-func (s *Service) checkLead(ctx context.Context, r *record) error {
+func (s *Service) checkLead(ctx context.Context, r *casefile.Record) error {
 	moved, err := s.party.Successions(ctx)
 	if err != nil {
 		return err
 	}
 	if lead := moved.Lead(r.Matter.Lead, r.Matter.Matter); lead != r.Matter.Lead {
-		return conflict("send a new application to that department's node", "this matter has moved to %s", lead)
+		return casefile.Conflict("send a new application to that department's node", "this matter has moved to %s",
+			lead)
 	}
 	return nil
 }
@@ -105,7 +93,7 @@ func (s *Service) checkLead(ctx context.Context, r *record) error {
 // Keeps implements consent.Custody.
 func (s *Service) Keeps(ctx context.Context, response string) (bool, error) {
 	r, n, err := s.needOf(response)
-	if n == nil || !n.readable() {
+	if n == nil || !n.Readable() {
 		return false, err
 	}
 	locked, err := s.lockedOut(ctx, r, n)
@@ -118,26 +106,26 @@ func (s *Service) Orphaned(ctx context.Context, task string) (bool, error) {
 	if n == nil {
 		return false, err
 	}
-	return s.left(ctx, r, r.requester(n))
+	return s.left(ctx, r, requesterOf(r, n))
 }
 
 // needOf returns the need of an open case that has a response or a task, or nil.
-func (s *Service) needOf(ref string) (*record, *need, error) {
+func (s *Service) needOf(ref string) (*casefile.Record, *casefile.Need, error) {
 	r, err := s.openCaseWith(ref)
 	if r == nil {
 		return nil, nil, err
 	}
-	return r, find(r.Needs, func(n *need) bool { return n.Exchange == ref || n.Task == ref }), nil
+	return r, casefile.Find(r.Needs, func(n *casefile.Need) bool { return n.Exchange == ref || n.Task == ref }), nil
 }
 
 // openCaseWith returns the open case that has a response, a task or a legal basis, or nil. It takes no lock, since the
 // broker calls it while the case is locked.
-func (s *Service) openCaseWith(ref string) (*record, error) {
-	id, used, err := s.store.byRef(ref)
+func (s *Service) openCaseWith(ref string) (*casefile.Record, error) {
+	id, used, err := s.store.ByRef(ref)
 	if err != nil || !used {
 		return nil, err
 	}
-	r, known, err := s.store.cases.Get(id[:])
+	r, known, err := s.store.Cases.Get(id[:])
 	if err != nil || !known || r.State != cases.Open {
 		return nil, err
 	}
@@ -146,68 +134,63 @@ func (s *Service) openCaseWith(ref string) (*record, error) {
 
 // survey marks the needs that cannot be requested any more, because their item or their officers have gone. It changes
 // only r.
-func (s *Service) survey(ctx context.Context, r *record) error {
+func (s *Service) survey(ctx context.Context, r *casefile.Record) error {
 	for i := range r.Needs {
 		n := &r.Needs[i]
-		refused := n.Cause == cause(exchange.DenyUnknownItem) || n.Cause == cause(exchange.DenyMember)
-		if r.State != cases.Open || r.obtainer(n.ID) != r.Self || !r.sendable(n) && !refused {
+		refused := n.Cause == casefile.Cause(exchange.DenyUnknownItem) || n.Cause == casefile.Cause(exchange.DenyMember)
+		if r.State != cases.Open || r.Obtainer(n.ID) != r.Self || !sendable(r, n) && !refused {
 			continue
 		}
 		items, err := s.party.Catalogue(ctx)
 		if err != nil {
 			return err
 		}
-		q := r.content(n)
+		q := r.Content(n)
 		item := catalogueItem(items, q.Holder, q.Item)
 		if item == nil || !catalogue.Offers(*item, q.Subject.Kind, q.Purpose, q.Views) {
-			n.set(cases.MustBring, notProvided)
-		} else if left, err := s.left(ctx, r, r.requester(n)); err != nil {
+			n.Set(cases.MustBring, casefile.NotProvided)
+		} else if left, err := s.left(ctx, r, requesterOf(r, n)); err != nil {
 			return err
 		} else if left && !refused {
 			n.Attempt++ // the key of this attempt is bound to its officers
-			n.Cause = noClerk
+			n.Cause = casefile.NoClerk
 		}
 	}
 	return nil
 }
 
 // stopUnsendable is survey for a locked case. It also ends the broker's retries for the needs that it has marked.
-func (s *Service) stopUnsendable(ctx context.Context, r *record) error {
+func (s *Service) stopUnsendable(ctx context.Context, r *casefile.Record) error {
 	before := slices.Clone(r.Needs)
 	err := s.survey(ctx, r)
 	for i := range r.Needs {
 		n := &r.Needs[i]
 		if n.Cause != before[i].Cause {
-			r.emit(exchange.EventCaseChanged)
+			r.Emit(exchange.EventCaseChanged)
 		}
-		if n.Cause == noClerk || n.Cause == notProvided {
+		if n.Cause == casefile.NoClerk || n.Cause == casefile.NotProvided {
 			err = errors.Join(err, s.cancelTask(ctx, r, n))
 		}
 	}
 	return err
 }
 
-// resumable reports whether an update that names an operator can send a request for a need.
-func (r *record) resumable(n *need) bool {
-	return r.retriable(n) || n.Cause == noClerk && !r.stepEnded(n)
-}
-
-// staffs returns the officers of the case and of each step that this department has accepted.
-func (r *record) staffs() []*staff {
-	list := []*staff{&r.Staff}
+// staffsOf returns the officers of the case and of each step that this department has accepted.
+func staffsOf(r *casefile.Record) []*casefile.Staff {
+	list := []*casefile.Staff{&r.Staff}
 	for i := range r.Steps {
 		list = append(list, &r.Steps[i].Staff)
 	}
-	return slices.DeleteFunc(list, func(st *staff) bool { return st.Operator == "" })
+	return slices.DeleteFunc(list, func(st *casefile.Staff) bool { return st.Operator == "" })
 }
 
-func (r *record) handledBy(o exchange.Operator) bool {
-	return slices.ContainsFunc(r.staffs(), func(st *staff) bool { return st.Operator == o })
+func handledBy(r *casefile.Record, o exchange.Operator) bool {
+	return slices.ContainsFunc(staffsOf(r), func(st *casefile.Staff) bool { return st.Operator == o })
 }
 
 // vacancies returns those of staffs that have an officer who has left.
-func (s *Service) vacancies(ctx context.Context, r *record) (vacant []*staff, err error) {
-	for _, st := range r.staffs() {
+func (s *Service) vacancies(ctx context.Context, r *casefile.Record) (vacant []*casefile.Staff, err error) {
+	for _, st := range staffsOf(r) {
 		if left, err := s.left(ctx, r, *st); err != nil {
 			return nil, err
 		} else if left {
@@ -218,14 +201,14 @@ func (s *Service) vacancies(ctx context.Context, r *record) (vacant []*staff, er
 }
 
 // takeOver fills the vacancies, and resumes the needs that have waited for a clerk.
-func (r *record) takeOver(vacant []*staff, by cases.Staff) {
+func takeOver(r *casefile.Record, vacant []*casefile.Staff, by cases.Staff) {
 	for _, st := range vacant {
-		*st = staff(by)
-		r.emit(exchange.EventCaseChanged)
+		*st = casefile.Staff(by)
+		r.Emit(exchange.EventCaseChanged)
 	}
 	for i := range r.Needs {
-		if n := &r.Needs[i]; n.Cause == noClerk {
-			n.Cause = holderUnavailable
+		if n := &r.Needs[i]; n.Cause == casefile.NoClerk {
+			n.Cause = casefile.HolderUnavailable
 		}
 	}
 }

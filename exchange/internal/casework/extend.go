@@ -9,29 +9,24 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/ledger"
+	"xinqiao/exchange/internal/casework/casefile"
+	"xinqiao/exchange/internal/casework/joint"
 	"xinqiao/policy/profile"
 )
 
-// An extension is what a case keeps of an extension's draft, besides its sheets.
-type extension struct {
-	Plan      ledger.ID `cbor:"1,keyasint"`
-	Submitted gm.Digest `cbor:"2,keyasint"`
-	Witness   []byte    `cbor:"3,keyasint,omitempty"` // the statement at a counter, sealed under Plan
-}
-
-func (r *record) hasSubmission(digest gm.Digest) bool {
+func hasSubmission(r *casefile.Record, digest gm.Digest) bool {
 	return r.Submitted == digest ||
-		slices.ContainsFunc(r.Extensions, func(e extension) bool { return e.Submitted == digest })
+		slices.ContainsFunc(r.Extensions, func(e casefile.Extension) bool { return e.Submitted == digest })
 }
 
 // extend submits the draft of an extension, which the caller has locked, and returns the extended case.
-func (s *Service) extend(ctx context.Context, by cases.Caller, draft *record, a cases.Application) (cases.Case, error) {
+func (s *Service) extend(ctx context.Context, by cases.Caller, draft *casefile.Record, a cases.Application) (
+	cases.Case, error) {
 	if len(a.Materials)+len(a.Form) > 0 {
-		return cases.Case{}, invalid("/plan", "send them to POST /api/v1/cases/{id}/updates",
+		return cases.Case{}, casefile.Invalid("/plan", "send them to POST /api/v1/cases/{id}/updates",
 			"an extension takes no materials or form values")
 	}
-	return s.change(ctx, by, draft.Extends.ID.String(), func(r *record) (cases.Case, error) {
+	return s.change(ctx, by, draft.Extends.ID.String(), func(r *casefile.Record) (cases.Case, error) {
 		if err := s.checkUnchanged(ctx, r, draft); err != nil {
 			return cases.Case{}, err
 		}
@@ -45,10 +40,10 @@ func (s *Service) extend(ctx context.Context, by cases.Caller, draft *record, a 
 }
 
 // storeExtension moves an accepted draft into its case. A need that the new sheets do not cover stays as it is.
-func (s *Service) storeExtension(ctx context.Context, r, draft *record, by cases.Staff) error {
-	draft.Needs = slices.DeleteFunc(draft.Needs, func(n need) bool { return !n.requested() })
+func (s *Service) storeExtension(ctx context.Context, r, draft *casefile.Record, by cases.Staff) error {
+	draft.Needs = slices.DeleteFunc(draft.Needs, func(n casefile.Need) bool { return !n.Requested() })
 	for i := range draft.Bases {
-		if b := &draft.Bases[i]; len(draft.needsOn(b)) == 0 { // its line is empty, or covers only part of a need
+		if b := &draft.Bases[i]; len(draft.NeedsOn(b)) == 0 { // its line is empty, or covers only part of a need
 			b.Consent = nil
 			b.Authority = ""
 		}
@@ -58,70 +53,71 @@ func (s *Service) storeExtension(ctx context.Context, r, draft *record, by cases
 		return err
 	}
 	for _, st := range vacant {
-		*st = staff(by)
+		*st = casefile.Staff(by)
 	}
 	for _, p := range draft.Posts {
-		r.notePost(p)
+		notePost(r, p)
 	}
 	if err := s.renew(ctx, r, draft); err != nil {
 		return err
 	}
 	for _, p := range draft.People {
-		r.replaceSheet(r.person(p.Party), p.Sheet)
-		r.nameCheck(p.Party).vouch(draft.nameCheck(p.Party).Result)
+		replaceSheet(r, r.Person(p.Party), p.Sheet)
+		r.NameCheck(p.Party).Vouch(draft.NameCheck(p.Party).Result)
 	}
 	for _, p := range r.Peers {
-		r.forwardExtension(draft, p.Dept)
+		joint.ForwardExtension(r, draft, p.Dept)
 	}
-	witness, _, err := s.store.witness(draft.ID)
+	witness, _, err := s.store.Witness(draft.ID)
 	if err != nil {
 		return err
 	}
-	r.Extensions = append(r.Extensions, extension{Plan: draft.ID, Submitted: draft.Submitted, Witness: witness})
-	scans, err := s.store.indexScans(*r)
+	r.Extensions = append(r.Extensions, casefile.Extension{Plan: draft.ID, Submitted: draft.Submitted,
+		Witness: witness})
+	scans, err := s.store.IndexScans(*r)
 	if err != nil {
 		return err
 	}
-	deleted, err := s.store.deletion(draft)
+	deleted, err := s.store.Deletion(draft)
 	if err != nil {
 		return err
 	}
-	job := s.store.due.Enqueue(r.ID[:], s.party.Clock().Add(firstPause))
-	return s.store.commit(r, append(slices.Concat(scans, deleted), job)...)
+	job := s.store.Due.Enqueue(r.ID[:], s.party.Clock().Add(firstPause))
+	return s.store.Commit(r, append(slices.Concat(scans, deleted), job)...)
 }
 
 // renew puts the needs of an extension on its legal bases, to be requested again: a response cannot outlast the basis
 // that it was released on. advance then withdraws the bases that no need is left on.
-func (s *Service) renew(ctx context.Context, r, next *record) error {
+func (s *Service) renew(ctx context.Context, r, next *casefile.Record) error {
 	for i := range r.Bases {
 		r.Bases[i].NotAfter = cmp.Or(r.Bases[i].NotAfter, r.NotAfter)
 	}
 	r.Bases = append(r.Bases, next.Bases...)
 	r.NotAfter = next.NotAfter
 	for _, renewed := range next.Needs {
-		n := r.need(renewed.ref())
+		n := r.Need(renewed.Ref())
 		if err := s.cancelTask(ctx, r, n); err != nil {
 			return err
 		}
-		r.takeSource(next.Matter, n.ID)
+		r.TakeSource(next.Matter, n.ID)
 		n.Holder = renewed.Holder
 		n.Basis = renewed.Basis
 		n.Renewed = next.Created
 		n.Attempt++
 		if n.Status != cases.Supplied { // the lead does not know what another department has on paper
-			n.set(renewed.Status, renewed.Cause)
+			n.Set(renewed.Status, renewed.Cause)
 		}
-		if n.requested() {
-			n.Cause = holderUnavailable
+		if n.Requested() {
+			n.Cause = casefile.HolderUnavailable
 		}
-		if signed := next.signedAttempt(&renewed); signed != nil {
+		if signed := next.SignedAttempt(&renewed); signed != nil {
 			signed.Attempt = n.Attempt
-			r.keepAttempt(*signed)
+			keepAttempt(r, *signed)
 		}
 	}
 	r.Ready = false
 	r.Pause = 0
-	r.emit(exchange.EventCaseChanged)
+	r.Emit(exchange.EventCaseChanged)
 	if err := s.storeScanLinks(r); err != nil {
 		return err
 	}
@@ -130,7 +126,7 @@ func (s *Service) renew(ctx context.Context, r, next *record) error {
 
 // replaceSheet makes next a person's sheet. The earlier lines that are still in force follow its own, so that the
 // person can withdraw them as before.
-func (r *record) replaceSheet(p *person, next *sheet) {
+func replaceSheet(r *casefile.Record, p *casefile.Person, next *casefile.Sheet) {
 	old := p.Sheet
 	if next == nil {
 		return
@@ -141,66 +137,12 @@ func (r *record) replaceSheet(p *person, next *sheet) {
 	}
 	p.Earlier = append(p.Earlier, *old)
 	for i, l := range old.Lines {
-		if b := r.basis(l.Basis); l.State == agreed && (b == nil || len(r.needsOn(b)) > 0) {
-			_, l.Carried, _ = strings.Cut(old.lineText(i), ". ")
+		if b := r.Basis(l.Basis); l.State == casefile.LineAgreed && (b == nil || len(r.NeedsOn(b)) > 0) {
+			_, l.Carried, _ = strings.Cut(old.LineText(i), ". ")
 			if next.Lines[0].Number > 0 { // a stored draft may have been printed with its positions as numbers
-				l.Number = old.number(i)
+				l.Number = old.Number(i)
 			}
 			next.Lines = append(next.Lines, l)
 		}
 	}
-}
-
-// forwardExtension sends a department of a joint case its part of an extension, if it has one.
-func (r *record) forwardExtension(draft *record, to exchange.Dept) {
-	f := &referral{Matter: r.Matter.Matter, Version: draft.Extends.Version, Number: r.Number,
-		Created: draft.Created, NotAfter: draft.NotAfter}
-	f.Needs = slices.DeleteFunc(slices.Clone(draft.Needs), func(n need) bool { return r.obtainer(n.ID) != to })
-	f.Bases = slices.DeleteFunc(slices.Clone(draft.Bases), func(b basis) bool { return b.Grantee != to })
-	for _, b := range f.Bases {
-		if b.Consent != nil {
-			f.Witnesses = union(f.Witnesses, draft.person(b.Party).Sheet.Witnesses...)
-		}
-	}
-	if len(f.Needs) > 0 {
-		r.send(to, message{Extend: f})
-	}
-}
-
-// withdrawReplaced ends the earlier consents of a department that has refused an extension. No line is left by which
-// the person could withdraw them.
-func (r *record) withdrawReplaced(dept exchange.Dept) {
-	for _, b := range r.Bases {
-		if b.Grantee == dept && b.Consent != nil && len(r.needsOn(&b)) == 0 {
-			r.send(dept, message{Withdraw: &lineRef{Basis: b.ID, Kind: cases.MainLine}})
-		}
-	}
-}
-
-// receiveExtension checks the lead's extension as it would a referral, and applies it.
-func (j *Joint) receiveExtension(ctx context.Context, r *record, f *referral) error {
-	if err := j.party.Sync(ctx); err != nil { // a definition that is not found would refuse the message for good
-		return err
-	}
-	def, err := j.cfg.Matters.DefinitionAt(ctx, r.Matter.Matter, r.Matter.Lead, f.Version)
-	if err != nil {
-		return err
-	}
-	next := &record{ID: r.ID, Self: r.Self, Number: r.Number, Created: f.Created, NotAfter: f.NotAfter}
-	next.inherit(r, def)
-	if err := next.adoptNeeds(f); err != nil {
-		return err
-	}
-	if find(next.Needs, func(n *need) bool { return r.need(n.ref()) == nil || next.basis(n.Basis) == nil }) != nil ||
-		find(next.Bases, func(b *basis) bool { return r.basis(b.ID) != nil }) != nil {
-		return badReferral("the extension has a new need, or no new legal basis")
-	}
-	if err := j.checkReferredConsents(ctx, next, f.Witnesses); err != nil {
-		return err
-	}
-	next.Needs = slices.DeleteFunc(next.Needs, func(n need) bool { // its officers have accepted the step without it
-		spec := r.spec(n.ID)
-		return spec.Basis == exchange.BasisStatutoryDuty && r.need(n.ref()).Basis == "" && r.step(spec.Step).accepted()
-	})
-	return j.local.Renew(ctx, r, next)
 }

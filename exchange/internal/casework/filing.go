@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/casework/casefile"
 )
 
 // A Filing lists what one reader may put into the certificate of a case. The broker still checks each response.
@@ -19,11 +20,11 @@ type Filing struct {
 
 // Filing returns the responses of an open case that a calling system may read.
 func (s *Service) Filing(ctx context.Context, by cases.Caller, id string) (Filing, error) {
-	r, err := s.store.get(by, id)
+	r, err := s.store.Get(by, id)
 	if err != nil {
 		return Filing{}, err
 	}
-	f, err := s.filing(ctx, r, func(n *need, _ *exchange.Answer) (bool, error) {
+	f, err := s.FilingFor(ctx, r, func(n *casefile.Need, _ *exchange.Answer) (bool, error) {
 		locked, err := s.lockedOut(ctx, r, n)
 		return !locked, err
 	})
@@ -31,13 +32,14 @@ func (s *Service) Filing(ctx context.Context, by cases.Caller, id string) (Filin
 	return f, err
 }
 
-func (s *Service) filing(ctx context.Context, r *record, mayRead func(*need, *exchange.Answer) (bool, error)) (
-	Filing, error) {
+// FilingFor returns the responses of an open case that mayRead permits. The caller sets the Reader.
+func (s *Service) FilingFor(ctx context.Context, r *casefile.Record,
+	mayRead func(*casefile.Need, *exchange.Answer) (bool, error)) (Filing, error) {
 	if r.State != cases.Open {
-		return Filing{}, conflict("download the certificate after the submission and before the closing",
+		return Filing{}, casefile.Conflict("download the certificate after the submission and before the closing",
 			"only an open case has materials that can be read")
 	}
-	got, err := s.read(ctx, r)
+	got, err := s.Read(ctx, r)
 	if err != nil {
 		return Filing{}, err
 	}
@@ -47,11 +49,11 @@ func (s *Service) filing(ctx context.Context, r *record, mayRead func(*need, *ex
 		if n.Exchange == "" || n.Status == cases.Denied || slices.Contains(f.Responses, n.Exchange) {
 			continue
 		}
-		permitted, err := mayRead(n, got.of(n))
+		permitted, err := mayRead(n, got.Of(n))
 		if err != nil {
 			return Filing{}, err
 		}
-		if permitted && !r.nameOf(n.Party).failed() && !r.heldBack(n) {
+		if permitted && !r.NameOf(n.Party).Failed() && !r.HeldBack(n) {
 			f.Responses = append(f.Responses, n.Exchange)
 		} else {
 			f.Withheld++

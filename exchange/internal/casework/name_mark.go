@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/casework/casefile"
 	"xinqiao/exchange/internal/core/lifecycle"
 )
 
@@ -20,8 +21,8 @@ func markedNames() []cases.NameState {
 
 // A rejection is the value of a mark. Its fields are positions.
 type rejection struct {
-	party uint16 // in record.People
-	need  int16  // in record.Needs, or -1 if another department has asked the holder
+	party uint16 // in Record.People
+	need  int16  // in Record.Needs, or -1 if another department has asked the holder
 	state uint8  // in markedNames
 }
 
@@ -34,10 +35,10 @@ func decodeRejection(value int64) rejection {
 }
 
 // followRejections acts once on each name that has failed. The caller holds the lock, and saves the case.
-func (s *Service) followRejections(ctx context.Context, r *record) error {
+func (s *Service) followRejections(ctx context.Context, r *casefile.Record) error {
 	for i, p := range r.People {
-		c, name := r.nameCheck(p.Party), r.nameOf(p.Party)
-		if !name.failed() {
+		c, name := r.NameCheck(p.Party), r.NameOf(p.Party)
+		if !name.Failed() {
 			c.Marked = ""
 		} else if c.Marked != name.State {
 			if err := s.followRejection(ctx, r, i); err != nil {
@@ -50,11 +51,11 @@ func (s *Service) followRejections(ctx context.Context, r *record) error {
 }
 
 // followRejection marks a party's rejection, and ends the watches on somebody who has another name.
-func (s *Service) followRejection(ctx context.Context, r *record, at int) error {
+func (s *Service) followRejection(ctx context.Context, r *casefile.Record, at int) error {
 	p := r.People[at]
-	state := r.nameOf(p.Party).State
-	decisive := func(n need) bool {
-		return n.Party == p.Party && n.ID == r.nameCheck(p.Party).DecidedBy && !r.heldByLead(p.Party)
+	state := r.NameOf(p.Party).State
+	decisive := func(n casefile.Need) bool {
+		return n.Party == p.Party && n.ID == r.NameCheck(p.Party).DecidedBy && !r.HeldByLead(p.Party)
 	}
 	x := rejection{party: uint16(at), need: int16(slices.IndexFunc(r.Needs, decisive)),
 		state: uint8(slices.Index(markedNames(), state))}
@@ -70,12 +71,12 @@ func (s *Service) followRejection(ctx context.Context, r *record, at int) error 
 // replayRejection stops a case whose rejection a restore has undone. A later confirmation has to be repeated.
 func (s *Service) replayRejection(mark lifecycle.Mark) error {
 	x := decodeRejection(mark.Value)
-	return s.store.changeOpen(mark.ID, func(r *record) error {
+	return s.store.ChangeOpen(mark.ID, func(r *casefile.Record) error {
 		if int(x.party) >= len(r.People) || int(x.need) >= len(r.Needs) || int(x.state) >= len(markedNames()) {
 			return nil
 		}
-		c := r.nameCheck(r.People[x.party].Party)
-		result := nameResult{State: markedNames()[x.state]}
+		c := r.NameCheck(r.People[x.party].Party)
+		result := casefile.NameResult{State: markedNames()[x.state]}
 		switch {
 		case c.Result.State == cases.NameConfirmed: // the officers have overruled it
 			return nil
@@ -83,7 +84,7 @@ func (s *Service) replayRejection(mark lifecycle.Mark) error {
 			result.Holder = r.Needs[x.need].Holder
 			c.Result = result
 			c.DecidedBy = r.Needs[x.need].ID
-		case r.leads():
+		case r.Leads():
 			c.Result = result
 			c.DecidedBy = ""
 		default:
@@ -91,7 +92,7 @@ func (s *Service) replayRejection(mark lifecycle.Mark) error {
 		}
 		c.Marked = result.State
 		r.Ready = false
-		r.emit(exchange.EventCaseChanged)
+		r.Emit(exchange.EventCaseChanged)
 		return nil
 	})
 }

@@ -4,13 +4,14 @@ import (
 	"time"
 
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/casework/casefile"
 	"xinqiao/exchange/lang"
 )
 
-func (r *record) reportName(party string, l lang.Language) *cases.NameCheck {
-	name := r.nameOf(party)
+func reportName(r *casefile.Record, party string, l lang.Language) *cases.NameCheck {
+	name := r.NameOf(party)
 	out := &cases.NameCheck{State: name.State, Holder: name.Holder, Reason: name.Reason,
-		Confirmable: r.confirmable(party)}
+		Confirmable: confirmable(r, party)}
 	for _, t := range name.Officers {
 		out.Officers = append(out.Officers, t.Operator)
 	}
@@ -22,7 +23,7 @@ func (r *record) reportName(party string, l lang.Language) *cases.NameCheck {
 	case r.State == cases.Draft && name.State == cases.NameUnchecked:
 		out.Remedy = lang.Text{ZH: "没有提供部门能核对该姓名。请两名工作人员在提交时对照证件确认。",
 			EN: "No holder can check the name. Have two officers confirm it from the document when you submit."}.In(l)
-	case r.heldByLead(party):
+	case r.HeldByLead(party):
 		out.Remedy = lang.Text{ZH: "请等待牵头部门核对姓名。", EN: "Wait for the lead department to check the name."}.In(l)
 	default:
 		out.Remedy = nameRemedies()[name.State].In(l)

@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/casework/casefile"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
 )
@@ -26,7 +27,7 @@ type PartyCase struct {
 // OfPerson returns a person's newest submitted cases that this department leads, at most limit. The caller has verified
 // the person and audits the read.
 func (s *Service) OfPerson(ctx context.Context, who exchange.Subject, limit int) (list []PartyCase, err error) {
-	ids, err := s.store.byPerson(who)
+	ids, err := s.store.ByPerson(who)
 	if err != nil {
 		return nil, err
 	}
@@ -41,26 +42,26 @@ func (s *Service) OfPerson(ctx context.Context, who exchange.Subject, limit int)
 }
 
 func (s *Service) partyCase(ctx context.Context, who exchange.Subject, id ledger.ID) (PartyCase, error) {
-	r, err := s.store.load(id)
+	r, err := s.store.Load(id)
 	if err != nil {
 		return PartyCase{}, err
 	}
-	p := r.personOf(who)
+	p := r.PersonOf(who)
 	if p == nil {
-		return PartyCase{}, noCase()
+		return PartyCase{}, casefile.NoCase()
 	}
 	c := PartyCase{ID: id.String(), Created: time.Unix(r.Created, 0).UTC(), Ready: r.Ready,
 		MatterTitle: lang.Text(r.Matter.Title), NeedTitles: map[string]lang.Text{}, StepTitles: map[string]lang.Text{}}
 	c.Progress, err = s.progress(ctx, r, p, lang.ZH)
-	c.Name = r.nameFor(p)
+	c.Name = nameFor(r, p)
 	c.Bring = slices.DeleteFunc(c.Bring, func(b cases.Bring) bool {
-		return r.need(b.Ref).Cause == cause(exchange.DenyUnsigned) // the clerk has to act
+		return r.Need(b.Ref).Cause == casefile.Cause(exchange.DenyUnsigned) // the clerk has to act
 	})
 	for _, b := range c.Bring {
-		c.NeedTitles[b.Need] = lang.Text(r.spec(b.Need).Title)
+		c.NeedTitles[b.Need] = lang.Text(r.Spec(b.Need).Title)
 	}
 	for _, st := range c.Steps {
-		c.StepTitles[st.ID] = lang.Text(r.stepSpec(st.ID).Title)
+		c.StepTitles[st.ID] = lang.Text(r.StepSpec(st.ID).Title)
 	}
 	return c, err
 }
@@ -80,23 +81,19 @@ func pendingWithdrawals(steps []cases.Step) []cases.Step {
 // NameIn returns the state of the name that was given with a person's number in a case. It is empty if this department
 // has no such case.
 func (s *Service) NameIn(m exchange.Matter, number exchange.Case, who exchange.Subject) (cases.NameState, error) {
-	list, err := s.store.cited(number)
+	list, err := s.store.Cited(number)
 	for _, r := range list {
-		if p := r.personOf(who); p != nil && r.Matter.Matter == m {
-			return r.nameFor(p), nil
+		if p := r.PersonOf(who); p != nil && r.Matter.Matter == m {
+			return nameFor(r, p), nil
 		}
 	}
 	return "", err
 }
 
 // nameFor returns the state of a name for the owner of its number. It is empty if an earlier release did not check it.
-func (r *record) nameFor(p *person) cases.NameState {
-	if state := r.nameOf(p.Party).State; state.Cleared() || r.hiddenFrom(p.Party) {
+func nameFor(r *casefile.Record, p *casefile.Person) cases.NameState {
+	if state := r.NameOf(p.Party).State; state.Cleared() || hiddenFrom(r, p.Party) {
 		return state
 	}
 	return ""
-}
-
-func (r *record) personOf(who exchange.Subject) *person {
-	return find(r.People, func(p *person) bool { return p.Subject.Key() == who.Key() })
 }

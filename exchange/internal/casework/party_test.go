@@ -11,6 +11,8 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/casework/casefile"
+	"xinqiao/exchange/internal/casework/casefile/casefiletest"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
@@ -62,14 +64,14 @@ func TestEarlierCasesAreIndexedByParty(t *testing.T) {
 	migrate := func(s *Service) error { return s.cfg.DB.Migrate(t.Context(), slog.New(slog.DiscardHandler)) }
 
 	s := start(1)
-	led, _ := sample()
+	led, _ := casefiletest.Sample()
 	led.Needs, led.Steps = nil, nil
 	referral, draft := led, led
 	referral.ID, referral.Self = ledger.ID{2}, "gongan"
 	draft.ID, draft.NumberKey = ledger.ID{3}, nil
 	earlier := []records.Change{{Kind: "case", Key: []byte("damaged"), Value: []byte("not a case at all")}}
-	for _, r := range []record{led, referral, draft} {
-		c, err := s.store.cases.Set(r.ID[:], r.expiry(), r)
+	for _, r := range []casefile.Record{led, referral, draft} {
+		c, err := s.store.Cases.Set(r.ID[:], r.Expiry(), r)
 		check(err)
 		earlier = append(earlier, c)
 	}
@@ -89,12 +91,14 @@ func TestEarlierCasesAreIndexedByParty(t *testing.T) {
 	}
 	wantCases(led.People[0].Subject, 1)
 	wantCases(exchange.Subject{Kind: exchange.Person, ID: "990102199403120010"}, 0)
-	if ids, err := s.store.citedIDs(led.Number); len(ids) != 2 {
+	if ids, err := s.store.CitedIDs(led.Number); len(ids) != 2 {
 		t.Errorf("by number: %v, %v; want the case and the referral", ids, err)
 	}
-	check(s.store.delete(&referral))
-	check(s.store.delete(&led))
-	if n, err := s.store.index.Count(); n != 0 || err != nil {
+	check(s.store.Delete(&referral))
+	check(s.store.Delete(&led))
+	index := records.NewPlain(records.NewDB(flakyStore{file, new(0)}, keys), "caseindex", records.Bytes[[]byte](),
+		records.UntilExpired, records.Kept)
+	if n, err := index.Count(); n != 0 || err != nil {
 		t.Errorf("%d index entries outlast the case: %v", n, err)
 	}
 }

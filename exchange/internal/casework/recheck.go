@@ -9,6 +9,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/casework/casefile"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 )
@@ -52,22 +53,22 @@ func readRights(ctx context.Context, p *party.Party) (now rights, err error) {
 }
 
 // changed returns a test for the cases that may disagree with the present rights, or nil if none does.
-func (c *rechecker) changed(now rights) func(*record) bool {
+func (c *rechecker) changed(now rights) func(*casefile.Record) bool {
 	before := c.checked.Load()
 	if before != nil && maps.Equal(*before, now) {
 		return nil
 	}
 	differs := func(dept exchange.Dept) bool { return before == nil || (*before)[dept] != now[dept] }
-	return func(r *record) bool {
+	return func(r *casefile.Record) bool {
 		return r.State == cases.Open &&
-			(differs(r.Self) || slices.ContainsFunc(r.Needs, func(n need) bool { return differs(n.Holder) }))
+			(differs(r.Self) || slices.ContainsFunc(r.Needs, func(n casefile.Need) bool { return differs(n.Holder) }))
 	}
 }
 
 // step brings the open cases up to date with the ledger.
 func (c *rechecker) step(ctx context.Context) error {
 	s := c.service
-	if first, err := s.store.openIDs(1); err != nil || len(first) == 0 {
+	if first, err := s.store.OpenIDs(1); err != nil || len(first) == 0 {
 		return err
 	}
 	now, err := readRights(ctx, s.party)
@@ -75,7 +76,7 @@ func (c *rechecker) step(ctx context.Context) error {
 	if err != nil || affected == nil {
 		return err
 	}
-	ids, err := s.store.openIDs(math.MaxInt)
+	ids, err := s.store.OpenIDs(math.MaxInt)
 	if err != nil {
 		return err
 	}
@@ -87,7 +88,7 @@ func (c *rechecker) step(ctx context.Context) error {
 			return nil // no case can be read now, so the next step starts again
 		}
 		// The case's own job reports the failure, and retries.
-		if err := s.cfg.DB.Commit(s.store.due.Enqueue(id[:], s.party.Clock())); err != nil {
+		if err := s.cfg.DB.Commit(s.store.Due.Enqueue(id[:], s.party.Clock())); err != nil {
 			return err
 		}
 	}
@@ -96,24 +97,24 @@ func (c *rechecker) step(ctx context.Context) error {
 }
 
 // recheck advances a case if it reads differently than it is stored.
-func (c *rechecker) recheck(ctx context.Context, id ledger.ID, affected func(*record) bool) error {
+func (c *rechecker) recheck(ctx context.Context, id ledger.ID, affected func(*casefile.Record) bool) error {
 	s := c.service
-	stored, _, err := s.store.cases.Get(id[:])
+	stored, _, err := s.store.Cases.Get(id[:])
 	if err != nil || !affected(&stored) {
 		return err
 	}
 	read := stored
 	read.Needs = slices.Clone(stored.Needs)
-	if _, err := s.read(ctx, &read); err != nil {
+	if _, err := s.Read(ctx, &read); err != nil {
 		return err
 	}
-	sameStatus := func(a, b need) bool { return a.Status == b.Status && a.Cause == b.Cause }
-	if read.Ready == stored.Ready && len(read.locked) > 0 == stored.Locked &&
+	sameStatus := func(a, b casefile.Need) bool { return a.Status == b.Status && a.Cause == b.Cause }
+	if read.Ready == stored.Ready && len(read.LockedNeeds) > 0 == stored.Locked &&
 		slices.EqualFunc(read.Needs, stored.Needs, sameStatus) {
 		return nil
 	}
-	defer s.store.lock(id)()
-	r, err := s.store.load(id)
+	defer s.store.Lock(id)()
+	r, err := s.store.Load(id)
 	if err == nil {
 		_, err = s.advance(ctx, r)
 	}
@@ -121,12 +122,12 @@ func (c *rechecker) recheck(ctx context.Context, id ledger.ID, affected func(*re
 }
 
 // refresh reads those of the cases that step has not reached yet. Without the ledger they stay as they are stored.
-func (c *rechecker) refresh(ctx context.Context, list []*record) {
+func (c *rechecker) refresh(ctx context.Context, list []*casefile.Record) {
 	now, err := readRights(ctx, c.service.party)
 	affected := c.changed(now)
 	for i := 0; err == nil && affected != nil && i < len(list); i++ {
 		if affected(list[i]) {
-			_, err = c.service.read(ctx, list[i])
+			_, err = c.service.Read(ctx, list[i])
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/casework/casefile"
 	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
@@ -15,31 +16,31 @@ import (
 // Case returns one of the caller's cases. It reads every response from the broker again, so it shows a withdrawal or a
 // revocation as soon as the ledger has it.
 func (s *Service) Case(ctx context.Context, by cases.Caller, id string) (cases.Case, error) {
-	r, err := s.store.get(by, id)
+	r, err := s.store.Get(by, id)
 	if err != nil {
 		return cases.Case{}, err
 	}
-	got, err := s.read(ctx, r)
+	got, err := s.Read(ctx, r)
 	if err != nil {
 		return cases.Case{}, err
 	}
-	return s.describe(ctx, r, got, by.Language)
+	return s.Describe(ctx, r, got, by.Language)
 }
 
-// read brings r up to date without saving it, and returns its responses.
-func (s *Service) read(ctx context.Context, r *record) (*responses, error) {
+// Read brings r up to date without saving it, and returns its responses.
+func (s *Service) Read(ctx context.Context, r *casefile.Record) (*casefile.Responses, error) {
 	if err := s.planNameChecks(ctx, r); err != nil {
 		return nil, err
 	}
 	if err := s.survey(ctx, r); err != nil {
 		return nil, err
 	}
-	got := &responses{}
+	got := &casefile.Responses{}
 	if err := s.reread(ctx, r, got); err != nil {
 		return nil, err
 	}
 	if r.State == cases.Open {
-		r.Ready = r.ready(got)
+		r.Ready = r.IsReady(got)
 	}
 	return got, nil
 }
@@ -47,43 +48,40 @@ func (s *Service) read(ctx context.Context, r *record) (*responses, error) {
 // Progress returns what one party may see of a case that this department leads. A case of other people gives the same
 // error as one that does not exist.
 func (s *Service) Progress(ctx context.Context, by cases.Caller, q cases.Lookup) (cases.Progress, error) {
-	r, err := s.store.byNumber(q.Case)
+	r, err := s.store.ByNumber(q.Case)
 	if err != nil {
 		return cases.Progress{}, err
 	}
-	p := r.personOf(q.Subject)
-	if portal := by.Portal && (by.Unit == "" || by.Unit == r.Unit); p == nil || !portal && !r.visibleTo(by) {
-		return cases.Progress{}, noCase()
+	p := r.PersonOf(q.Subject)
+	if portal := by.Portal && (by.Unit == "" || by.Unit == r.Unit); p == nil || !portal && !r.VisibleTo(by) {
+		return cases.Progress{}, casefile.NoCase()
 	}
 	return s.progress(ctx, r, p, by.Language)
 }
 
-func (s *Service) progress(ctx context.Context, r *record, p *person, l lang.Language) (cases.Progress, error) {
-	steps, err := s.joint.reportSteps(ctx, r, l)
-	out := cases.Progress{Matter: r.Matter.Matter, Title: title(r.Matter.Title, l), Case: r.Number,
+func (s *Service) progress(ctx context.Context, r *casefile.Record, p *casefile.Person, l lang.Language) (
+	cases.Progress, error) {
+	steps, err := s.joint.ReportSteps(ctx, r, l)
+	out := cases.Progress{Matter: r.Matter.Matter, Title: casefile.Title(r.Matter.Title, l), Case: r.Number,
 		Lead: r.Matter.Lead, State: r.State, Steps: pendingWithdrawals(steps), Bring: []cases.Bring{}}
-	if !r.hiddenFrom(p.Party) {
+	if !hiddenFrom(r, p.Party) {
 		out.Steps = append([]cases.Step{}, steps...)
-		out.Decision = r.Decision.report()
-		out.Bring = slices.DeleteFunc(r.toBring(l), func(b cases.Bring) bool { return b.Party != p.Party })
+		out.Decision = r.Decision.Report()
+		out.Bring = slices.DeleteFunc(r.ToBring(l), func(b cases.Bring) bool { return b.Party != p.Party })
 	}
 	return out, err
 }
 
-func (r *record) summary(now time.Time, l lang.Language) cases.Summary {
-	return cases.Summary{ID: r.ID.String(), State: r.State, Matter: r.Matter.Matter, Version: r.Matter.Version,
-		Title: title(r.Matter.Title, l), Case: r.Number, Lead: r.Matter.Lead, Created: time.Unix(r.Created, 0).UTC(),
-		Ready: r.Ready, Ends: r.firstExpiry(), Ending: r.expiresSoon(now)}
-}
-
-func (s *Service) describe(ctx context.Context, r *record, got *responses, l lang.Language) (cases.Case, error) {
-	c := cases.Case{Summary: r.summary(s.party.Clock(), l), Expires: time.Unix(r.NotAfter, 0).UTC(),
-		Needs: []cases.Need{}, Bring: r.toBring(l), Form: r.form(got, l), Decision: r.Decision.report()}
+// Describe returns a case as the API shows it. got has the responses to show, and may be nil.
+func (s *Service) Describe(ctx context.Context, r *casefile.Record, got *casefile.Responses, l lang.Language) (
+	cases.Case, error) {
+	c := cases.Case{Summary: r.Summary(s.party.Clock(), l), Expires: time.Unix(r.NotAfter, 0).UTC(),
+		Needs: []cases.Need{}, Bring: r.ToBring(l), Form: r.PrefilledForm(got, l), Decision: r.Decision.Report()}
 	if r.Extends != nil {
 		c.Extends = r.Extends.ID.String()
 	}
 	if r.State == cases.Draft {
-		c.Expires = r.expiry().UTC()
+		c.Expires = r.Expiry().UTC()
 	}
 	law, err := s.party.Law(ctx)
 	if err != nil {
@@ -92,28 +90,31 @@ func (s *Service) describe(ctx context.Context, r *record, got *responses, l lan
 	texts := remedies()
 	for i := range r.Needs {
 		n := &r.Needs[i]
-		spec := r.spec(n.ID)
-		if r.obtainer(n.ID) != r.Self || r.dropped(n) {
+		spec := r.Spec(n.ID)
+		if r.Obtainer(n.ID) != r.Self || isDropped(r, n) {
 			continue
 		}
-		if r.heldBack(n) {
-			n = &need{Party: n.Party, ID: n.ID, Holder: n.Holder, Status: cases.Waiting, Cause: awaitsName}
-		} else if slices.Contains(r.locked, n.ref()) {
-			n = &need{Party: n.Party, ID: n.ID, Holder: n.Holder, Status: cases.Waiting, Cause: noClerk}
-		} else if r.awaited[n.ref()] != nil {
-			n = &need{Party: n.Party, ID: n.ID, Holder: n.Holder, Status: cases.Waiting, Cause: holderUnavailable}
+		if r.HeldBack(n) {
+			n = &casefile.Need{Party: n.Party, ID: n.ID, Holder: n.Holder, Status: cases.Waiting,
+				Cause: casefile.AwaitsName}
+		} else if slices.Contains(r.LockedNeeds, n.Ref()) {
+			n = &casefile.Need{Party: n.Party, ID: n.ID, Holder: n.Holder, Status: cases.Waiting,
+				Cause: casefile.NoClerk}
+		} else if r.Awaited[n.Ref()] != nil {
+			n = &casefile.Need{Party: n.Party, ID: n.ID, Holder: n.Holder, Status: cases.Waiting,
+				Cause: casefile.HolderUnavailable}
 		}
-		out := cases.Need{Ref: n.ref(), Title: title(spec.Title, l), Origin: string(spec.Origin),
+		out := cases.Need{Ref: n.Ref(), Title: casefile.Title(spec.Title, l), Origin: string(spec.Origin),
 			Required: !spec.Optional,
 			Step:     spec.Step, Holder: n.Holder, Item: spec.Item, Status: n.Status, Cause: string(n.Cause),
-			Reason: n.Reason, Exchange: n.Exchange, Answer: got.of(n), Ends: r.needExpiry(&r.Needs[i])}
+			Reason: n.Reason, Exchange: n.Exchange, Answer: got.Of(n), Ends: r.NeedExpiry(&r.Needs[i])}
 		if r.State != cases.Closed {
-			out.Remedy = n.Cause.remedy(texts, law, l)
+			out.Remedy = remedyFor(n.Cause, texts, law, l)
 		}
 		if n.Holder == "" {
 			out.Holders = spec.Holders
 		}
-		if r.spared(n) {
+		if isSpared(r, n) {
 			c.Spared++
 		}
 		c.Needs = append(c.Needs, out)
@@ -121,27 +122,28 @@ func (s *Service) describe(ctx context.Context, r *record, got *responses, l lan
 	if c.Parties, err = s.reportParties(ctx, r, l); err != nil {
 		return c, err
 	}
-	if c.History, c.Anchor, err = s.joint.reportHistory(r); err != nil {
+	if c.History, c.Anchor, err = s.joint.ReportHistory(r); err != nil {
 		return c, err
 	}
 	if c.ToSign, err = s.reportBatches(r); err != nil {
 		return c, err
 	}
-	c.Steps, err = s.joint.reportSteps(ctx, r, l)
+	c.Steps, err = s.joint.ReportSteps(ctx, r, l)
 	return c, err
 }
 
-func (s *Service) reportParties(ctx context.Context, r *record, l lang.Language) (list []cases.Party, err error) {
+func (s *Service) reportParties(ctx context.Context, r *casefile.Record, l lang.Language) (
+	list []cases.Party, err error) {
 	for _, p := range r.People {
 		out := cases.Party{Party: p.Party, Person: cases.Person{Role: p.Role, Name: p.Name, Subject: p.Subject},
-			NameCheck: r.reportName(p.Party, l), Deceased: r.Matter.Deceased(p.Role)}
+			NameCheck: reportName(r, p.Party, l), Deceased: r.Matter.Deceased(p.Role)}
 		if p.Sheet != nil {
 			out.Sheet = s.reportSheet(r, p.Sheet)
 			out.Sheet.EvidenceReused = p.Sheet.Reused
 		}
 		list = append(list, out)
 	}
-	if r.State != cases.Open || !r.leads() {
+	if r.State != cases.Open || !r.Leads() {
 		return list, nil
 	}
 	recorded := map[string]notice.Recorded{}
@@ -154,7 +156,7 @@ func (s *Service) reportParties(ctx context.Context, r *record, l lang.Language)
 			ended[b.Authority] = !f.Active && b.Grantee != r.Self
 		}
 	}
-	w, err := s.sheetWriter(ctx, r)
+	w, err := s.SheetWriter(ctx, r)
 	for i := range list {
 		if p := &list[i]; err == nil && p.Sheet != nil {
 			showEnded(p.Sheet, ended)
@@ -168,75 +170,28 @@ func (s *Service) reportParties(ctx context.Context, r *record, l lang.Language)
 func showEnded(sh *cases.Sheet, ended map[string]bool) {
 	for i := range sh.Lines {
 		if l := &sh.Lines[i]; ended[l.Authority] {
-			l.State = withdrawn
+			l.State = casefile.LineWithdrawn
 			l.WithdrawalPending = false
 		}
 	}
 }
 
-// dropped reports whether a need's step ended without it, so that nothing more will happen to it.
-func (r *record) dropped(n *need) bool {
-	return r.stepEnded(n) && !n.Status.Satisfied() && n.Status != cases.Invalid && n.Cause != consentWithdrawn &&
-		!r.lacks(n)
-}
-
-// toBring lists what people have to hand in. For another department's needs, it is what was known at the application.
-func (r *record) toBring(l lang.Language) []cases.Bring {
-	list := []cases.Bring{}
-	for i := range r.Needs {
-		n := &r.Needs[i]
-		spec := r.spec(n.ID)
-		// A corrected value is requested again; nobody has to bring it.
-		if r.State != cases.Closed && !n.Status.Satisfied() && n.Status != cases.Waiting && n.Cause != corrected &&
-			n.Cause != nameConfirmed && !r.heldBack(n) && (!r.stepEnded(n) || r.lacks(n)) {
-			list = append(list, cases.Bring{Ref: n.ref(), Title: title(spec.Title, l), Required: !spec.Optional,
-				Department: r.obtainer(n.ID)})
-		}
-	}
-	return list
-}
-
-// current reports whether this department works on a need now: not before its step can start, and not after it ended.
-func (r *record) current(id string) bool {
-	st := r.step(r.spec(id).Step)
-	return r.obtainer(id) == r.Self && (st == nil || st.State != cases.Pending && !st.State.Ended())
-}
-
-// lacks reports whether this department requires a material now, and does not have it.
-func (r *record) lacks(n *need) bool {
-	wanted := r.current(n.ID) || r.obtainer(n.ID) == r.Self && r.approvedOn(n)
-	return wanted && !r.spec(n.ID).Optional && !n.Status.Satisfied()
-}
-
-// ready reports whether this department can decide.
-func (r *record) ready(got *responses) bool {
-	if r.doubtedParty() != nil || len(r.locked) > 0 || len(r.awaited) > 0 {
-		return false
-	}
-	if !r.leads() && find(r.Steps, func(st *step) bool { return st.Staff.Operator != "" }) == nil {
-		return false
-	}
-	for _, n := range r.Needs {
-		if n.Status == cases.Invalid || r.lacks(&n) {
-			return false
-		}
-	}
-	return !slices.ContainsFunc(r.form(got, r.Lang), func(f cases.FormField) bool {
-		from := r.field(f.Party, f.Field).Need
-		return f.Required && f.Value == "" && (from == "" || r.current(from))
-	})
+// isDropped reports whether a need's step ended without it, so that nothing more will happen to it.
+func isDropped(r *casefile.Record, n *casefile.Need) bool {
+	return r.StepEnded(n) && !n.Status.Satisfied() && n.Status != cases.Invalid &&
+		n.Cause != casefile.ConsentWithdrawn && !r.Lacks(n)
 }
 
 // Open returns a page of the caller's open cases and of the referrals that no system has accepted, oldest first.
 // A page may be short although there is a next one.
 func (s *Service) Open(ctx context.Context, by cases.Caller, p exchange.Page) ([]cases.Summary, string, error) {
-	ids, next, err := s.store.openPage(p)
+	ids, next, err := s.store.OpenPage(p)
 	if err != nil {
 		return nil, "", err
 	}
-	var page []*record
+	var page []*casefile.Record
 	for _, id := range ids {
-		if r, err := s.store.owned(by, id); err == nil {
+		if r, err := s.store.Owned(by, id); err == nil {
 			page = append(page, r)
 		} else if !exchange.Is(err, exchange.NotFound) {
 			return nil, "", err
@@ -245,7 +200,7 @@ func (s *Service) Open(ctx context.Context, by cases.Caller, p exchange.Page) ([
 	s.rechecks.refresh(ctx, page)
 	list := []cases.Summary{}
 	for _, r := range page {
-		list = append(list, r.summary(s.party.Clock(), by.Language))
+		list = append(list, r.Summary(s.party.Clock(), by.Language))
 	}
 	return list, next, nil
 }

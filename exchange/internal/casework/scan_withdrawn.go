@@ -1,10 +1,10 @@
 package casework
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
+	"xinqiao/exchange/internal/casework/casefile"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/ledger"
@@ -17,12 +17,12 @@ import (
 // departments register, and those between one person's sheets after an extension.
 //
 // The latter need no mark. A restore that loses them also forgets that the extension was no withdrawal.
-func (s *Service) linkScans(r record) (changes []records.Change, _ error) {
+func (s *Service) linkScans(r casefile.Record) (changes []records.Change, _ error) {
 	for _, b := range r.Bases {
 		if b.Consent == nil {
 			continue
 		}
-		scans := r.scansOf(b.Party)
+		scans := scansOf(&r, b.Party)
 		if own := consent.Scans(*b.Consent); b.Grantee == r.Self {
 			scans = slices.DeleteFunc(scans, func(hash string) bool { return slices.Contains(own, hash) })
 		}
@@ -36,17 +36,17 @@ func (s *Service) linkScans(r record) (changes []records.Change, _ error) {
 }
 
 // scansOf returns the scans of all consents that a party has given in a case.
-func (r *record) scansOf(party string) (hashes []string) {
+func scansOf(r *casefile.Record, party string) (hashes []string) {
 	for _, b := range r.Bases {
 		if b.Party == party && b.Consent != nil {
-			hashes = union(hashes, consent.Scans(*b.Consent)...)
+			hashes = casefile.Union(hashes, consent.Scans(*b.Consent)...)
 		}
 	}
 	return hashes
 }
 
 // storeScanLinks may precede the case itself, because a link to a consent that is never registered has no effect.
-func (s *Service) storeScanLinks(r *record) error {
+func (s *Service) storeScanLinks(r *casefile.Record) error {
 	links, err := s.linkScans(*r)
 	if err != nil || len(links) == 0 {
 		return err
@@ -54,28 +54,11 @@ func (s *Service) storeScanLinks(r *record) error {
 	return s.cfg.DB.Commit(links...)
 }
 
-// markReferredScans lets the links of referred consents survive a restore, once a message has handed them over.
-func (j *Joint) markReferredScans(ctx context.Context, sent message) error {
-	f := cmp.Or(sent.Refer, sent.Extend)
-	if f == nil {
-		return nil
-	}
-	for _, b := range f.Bases {
-		if b.Consent == nil {
-			continue
-		}
-		if err := j.cfg.Consents.MarkScans(ctx, *b.Consent); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // withdrawScans withdraws the scans of the people who have agreed to a line, on any of their sheets. The line may be a
 // referral, or its department may never register its consent.
-func (s *Service) withdrawScans(ctx context.Context, r *record, l line) error {
-	isLine := func(other line) bool {
-		wasAgreed := other.State == agreed || other.State == withdrawn
+func (s *Service) withdrawScans(ctx context.Context, r *casefile.Record, l casefile.Line) error {
+	isLine := func(other casefile.Line) bool {
+		wasAgreed := other.State == casefile.LineAgreed || other.State == casefile.LineWithdrawn
 		return wasAgreed && other.Basis == l.Basis && other.Recipient == l.Recipient
 	}
 	for _, p := range r.People {
@@ -94,9 +77,9 @@ func (s *Service) withdrawScans(ctx context.Context, r *record, l line) error {
 // checkScansAgain refuses a signed consent whose scan has been withdrawn elsewhere: in another case while the consent
 // waited for the name check, or at this department without the lead's knowledge. A consent that is on the ledger
 // already, as after a crash or a restore, is not new.
-func (s *Service) checkScansAgain(ctx context.Context, r *record, b *basis) error {
-	refusal := s.cfg.Consents.CheckScans(ctx, b.Consent.Subject, consent.Scans(*b.Consent), r.givenWith(b)...)
-	if !final(refusal) {
+func (s *Service) checkScansAgain(ctx context.Context, r *casefile.Record, b *casefile.Basis) error {
+	refusal := s.cfg.Consents.CheckScans(ctx, b.Consent.Subject, consent.Scans(*b.Consent), givenWith(r, b)...)
+	if !casefile.Final(refusal) {
 		return refusal
 	}
 	if f, err := s.party.Fact(ctx, ledger.FactAuthority, b.Authority); f != nil || err != nil {
@@ -106,14 +89,14 @@ func (s *Service) checkScansAgain(ctx context.Context, r *record, b *basis) erro
 }
 
 // givenWith returns the consents of a case, whose withdrawal leaves the other lines of their sheet in force.
-func (r *record) givenWith(b *basis) (consents []ledger.ID) {
+func givenWith(r *casefile.Record, b *casefile.Basis) (consents []ledger.ID) {
 	for i := range r.Bases { // without a copy, because the others may be registered meanwhile
 		if other := r.Bases[i].Consent; other != nil {
 			consents = append(consents, other.ID)
 		}
 	}
-	isWithdrawn := func(l line) bool { return l.State == withdrawn }
-	if sh := r.person(b.Party).Sheet; sh != nil && slices.ContainsFunc(sh.Lines, isWithdrawn) {
+	isWithdrawn := func(l casefile.Line) bool { return l.State == casefile.LineWithdrawn }
+	if sh := r.Person(b.Party).Sheet; sh != nil && slices.ContainsFunc(sh.Lines, isWithdrawn) {
 		consents = append(consents, ledger.ID{}) // stands for what withdrawScans has recorded
 	}
 	return consents

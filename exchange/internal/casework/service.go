@@ -7,6 +7,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/casework/casefile"
+	"xinqiao/exchange/internal/casework/joint"
 	"xinqiao/exchange/internal/core/event"
 	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/jobs"
@@ -69,8 +71,8 @@ type Service struct {
 	party *party.Party
 	plans party.DailyQuota // by system
 
-	store    *Store
-	joint    *Joint
+	store    *casefile.Store
+	joint    *joint.Coordinator
 	rechecks *rechecker
 }
 
@@ -84,61 +86,61 @@ const (
 // New returns a Service and declares its tables.
 func New(cfg Config) *Service {
 	s := &Service{cfg: cfg, party: cfg.Party, plans: party.DailyQuota{Limit: maxDailyPlans},
-		store: NewStore(cfg.Party, cfg.DB, cfg.Journal)}
+		store: casefile.NewStore(cfg.Party, cfg.DB, cfg.Journal)}
 	s.rechecks = &rechecker{service: s}
-	s.joint = newJoint(jointConfig{
+	s.joint = joint.New(joint.Config{
 		Party: cfg.Party, DB: cfg.DB, Store: s.store, Consents: cfg.Consents, Matters: cfg.Matters,
 		Send: cfg.Send, Call: cfg.Call, Relied: cfg.Relied, KeptUntil: cfg.KeptUntil,
-		Local: Local{
+		Local: joint.Local{
 			Advance: s.advance, Renew: s.renew, EndConsent: s.endConsent, CheckScans: s.checkScansAgain,
 			CheckSupport: s.checkSupport, IsCorrected: s.isCorrected,
 			PlanNameChecks: s.planNameChecks, ConfirmName: s.confirm, FollowRejections: s.followRejections,
 		},
 	})
-	s.store.cases.Derive("case-scan-links", s.linkScans)
-	s.store.cases.Derive("case-warnings", s.scheduleWarning)
-	s.store.cases.Derive("case-withdrawals", s.joint.scheduleWithdrawals)
+	s.store.Cases.Derive("case-scan-links", s.linkScans)
+	s.store.Cases.Derive("case-warnings", s.scheduleWarning)
+	s.store.Cases.Derive("case-withdrawals", s.joint.ScheduleWithdrawals)
 	return s
 }
 
 // Store returns the stored cases, which the counter searches.
-func (s *Service) Store() *Store { return s.store }
+func (s *Service) Store() *casefile.Store { return s.store }
 
 // Joint returns the part that deals with other departments.
-func (s *Service) Joint() *Joint { return s.joint }
+func (s *Service) Joint() *joint.Coordinator { return s.joint }
 
 // Run resumes unfinished cases, delivers messages and follows events, until ctx ends.
 func (s *Service) Run(ctx context.Context) {
 	var wg sync.WaitGroup
 	log := s.party.Log
-	wg.Go(func() { s.store.due.Every(ctx, log, time.Second, "failed to continue cases", s.resumeDue) })
+	wg.Go(func() { s.store.Due.Every(ctx, log, time.Second, "failed to continue cases", s.resumeDue) })
 	wg.Go(func() { jobs.Every(ctx, log, time.Second, "failed to recheck cases", s.rechecks.step) })
-	wg.Go(func() { s.joint.run(ctx) })
+	wg.Go(func() { s.joint.Run(ctx) })
 	s.cfg.Journal.Consume(ctx, Consumer, s.follow)
 	wg.Wait()
 }
 
 // QueueStats describes the service's queues.
 func (s *Service) QueueStats() []jobs.Stats {
-	return []jobs.Stats{s.store.due.Stats(), s.joint.QueueStats()}
+	return []jobs.Stats{s.store.Due.Stats(), s.joint.QueueStats()}
 }
 
 // change calls fn with one of the caller's cases while it is locked, and then sends what fn has queued.
 func (s *Service) change(ctx context.Context, by cases.Caller, id string,
-	fn func(*record) (cases.Case, error)) (cases.Case, error) {
+	fn func(*casefile.Record) (cases.Case, error)) (cases.Case, error) {
 	parsed, err := ledger.ParseID(id)
 	if err != nil {
-		return cases.Case{}, noCase()
+		return cases.Case{}, casefile.NoCase()
 	}
-	unlock := sync.OnceFunc(s.store.lock(parsed))
+	unlock := sync.OnceFunc(s.store.Lock(parsed))
 	defer unlock()
-	if target, err := s.store.resolve(parsed); err != nil {
+	if target, err := s.store.Resolve(parsed); err != nil {
 		return cases.Case{}, err
 	} else if target != parsed {
 		unlock()
 		return s.change(ctx, by, target.String(), fn)
 	}
-	r, err := s.store.owned(by, parsed)
+	r, err := s.store.Owned(by, parsed)
 	if err == nil {
 		err = s.planNameChecks(ctx, r)
 	}
@@ -148,7 +150,7 @@ func (s *Service) change(ctx context.Context, by cases.Caller, id string,
 	c, err := fn(r)
 	unlock()
 	if err == nil && len(r.Outbox) > 0 {
-		c.Steps, err = s.joint.flush(ctx, r, by.Language)
+		c.Steps, err = s.joint.Flush(ctx, r, by.Language)
 	}
 	return c, err
 }

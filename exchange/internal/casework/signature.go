@@ -9,55 +9,29 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/casework/casefile"
 	"xinqiao/ledger/merkle"
 )
-
-// A signedAttempt holds the officers of one attempt at a need, and any signatures. It is not part of the need, since
-// needs also arrive in referrals.
-type signedAttempt struct {
-	Need       cases.Ref            `cbor:"1,keyasint"`
-	Attempt    uint32               `cbor:"2,keyasint"`
-	Staff      staff                `cbor:"3,keyasint"`
-	Proof      exchange.BatchProof  `cbor:"4,keyasint"`
-	Signatures []exchange.Signature `cbor:"5,keyasint"`
-}
 
 // A batch is the Merkle tree over the requests that one call can send. It follows from the stored case.
 type batch struct {
 	cases.Batch
-	attempts []signedAttempt // one for each request, as yet without staff and signatures
+	attempts []casefile.SignedAttempt // one for each request, as yet without staff and signatures
 }
 
-// content returns a need's request without its officers and legal basis.
-func (r *record) content(n *need) exchange.Question {
-	spec := r.spec(n.ID)
-	_, purpose := r.Matter.Obtainer(*spec)
-	q := exchange.Question{Holder: n.Holder, Item: spec.Item, Subject: r.person(n.Party).Subject, Views: spec.Views,
-		Params: r.params(n), Purpose: purpose, Matter: r.Matter.Matter, Case: r.Number, Unit: r.Unit}
-	if r.carriesName(n) {
-		q.SubjectName = r.person(n.Party).Name
-	}
-	return q
-}
-
-// signedAttempt returns the officers of the current attempt at a need, or nil if they are those of the case.
-func (r *record) signedAttempt(n *need) *signedAttempt {
-	return find(r.Signed, func(a *signedAttempt) bool { return a.Need == n.ref() && a.Attempt == n.Attempt })
-}
-
-// requester returns the officers in whose names the current attempt at a need is made.
-func (r *record) requester(n *need) staff {
-	if signed := r.signedAttempt(n); signed != nil {
+// requesterOf returns the officers in whose names the current attempt at a need is made.
+func requesterOf(r *casefile.Record, n *casefile.Need) casefile.Staff {
+	if signed := r.SignedAttempt(n); signed != nil {
 		return signed.Staff
 	}
-	return r.staffFor(n)
+	return r.StaffFor(n)
 }
 
-// request returns the request for the current attempt at a need, with its signatures if it has any.
-func (r *record) request(n *need, b *basis) exchange.Question {
-	q := r.content(n)
-	by := r.requester(n)
-	if signed := r.signedAttempt(n); signed != nil && len(signed.Signatures) > 0 {
+// requestFor returns the request for the current attempt at a need, with its signatures if it has any.
+func requestFor(r *casefile.Record, n *casefile.Need, b *casefile.Basis) exchange.Question {
+	q := r.Content(n)
+	by := requesterOf(r, n)
+	if signed := r.SignedAttempt(n); signed != nil && len(signed.Signatures) > 0 {
 		q.Batch, q.Signatures = &signed.Proof, signed.Signatures
 	}
 	q.Operator, q.Supervisor, q.Authority = by.Operator, by.Supervisor, b.Authority
@@ -65,33 +39,33 @@ func (r *record) request(n *need, b *basis) exchange.Question {
 }
 
 // sentBy reports whether a call can send a request for a need.
-func (r *record) sentBy(call cases.Call, step string, n *need) bool {
-	if r.obtainer(n.ID) != r.Self {
+func sentBy(r *casefile.Record, call cases.Call, step string, n *casefile.Need) bool {
+	if r.Obtainer(n.ID) != r.Self {
 		return false
 	}
-	early := r.nameCheck(n.Party).Early == n.ID
-	switch own := r.spec(n.ID).Step; call {
+	early := r.NameCheck(n.Party).Early == n.ID
+	switch own := r.Spec(n.ID).Step; call {
 	case cases.ForApplication: // it accepts the steps that wait for no other
-		return n.requested() && (r.startsAtOnce(n.ID) || early || r.step(own).accepted())
+		return n.Requested() && (r.StartsAtOnce(n.ID) || early || r.Step(own).Accepted())
 	case cases.ForAcceptance:
-		return n.requested() && own == step && !early
+		return n.Requested() && own == step && !early
 	}
 	// A retry that clears a name also sends the requests that have waited for it.
-	held := n.Cause == awaitsName && n.Task == ""
-	return r.resumable(n) || held && slices.ContainsFunc(r.ownNeedsOf(n.Party), r.resumable)
+	held := n.Cause == casefile.AwaitsName && n.Task == ""
+	return r.Resumable(n) || held && slices.ContainsFunc(r.OwnNeedsOf(n.Party), r.Resumable)
 }
 
-func (s *Service) batch(r *record, call cases.Call, step string) (batch, error) {
+func (s *Service) batch(r *casefile.Record, call cases.Call, step string) (batch, error) {
 	e := s.party.Engine
 	b := batch{Batch: cases.Batch{For: call, Step: step, Ledger: s.party.Ledger.Origin(), Requester: r.Self}}
 	tree := merkle.New(e)
 	for i := range r.Needs {
 		n := &r.Needs[i]
-		if !r.sentBy(call, step, n) {
+		if !sentBy(r, call, step, n) {
 			continue
 		}
 		attempt := n.Attempt
-		if call == cases.ForRetry && !n.requested() {
+		if call == cases.ForRetry && !n.Requested() {
 			attempt++
 		}
 		salt, err := s.party.Keys.LocalTag("batch", fmt.Appendf(nil, "%s\x00%s\x00%s\x00%d",
@@ -99,11 +73,12 @@ func (s *Service) batch(r *record, call cases.Call, step string) (batch, error) 
 		if err != nil {
 			return b, err
 		}
-		statement := r.content(n).BatchLeaf()
+		statement := r.Content(n).BatchLeaf()
 		b.Requests = append(b.Requests,
-			cases.BatchRequest{Ref: n.ref(), Salt: hex.EncodeToString(salt[:]), Statement: string(statement)})
+			cases.BatchRequest{Ref: n.Ref(), Salt: hex.EncodeToString(salt[:]), Statement: string(statement)})
 		b.attempts = append(b.attempts,
-			signedAttempt{Need: n.ref(), Attempt: attempt, Proof: exchange.BatchProof{Salt: salt, Index: tree.Size()}})
+			casefile.SignedAttempt{Need: n.Ref(), Attempt: attempt, Proof: exchange.BatchProof{Salt: salt,
+				Index: tree.Size()}})
 		tree.Append(merkle.LeafHash(e, slices.Concat(salt[:], statement)))
 	}
 	root, err := tree.RootAt(tree.Size())
@@ -122,13 +97,13 @@ func (s *Service) batch(r *record, call cases.Call, step string) (batch, error) 
 }
 
 // reportBatches returns a batch for each call that can send requests now.
-func (s *Service) reportBatches(r *record) (list []cases.Batch, err error) {
+func (s *Service) reportBatches(r *casefile.Record) (list []cases.Batch, err error) {
 	var calls []cases.Batch
 	switch r.State {
 	case cases.Draft:
 		calls = append(calls, cases.Batch{For: cases.ForApplication})
 	case cases.Open:
-		for _, st := range r.stepsOf(r.Self) {
+		for _, st := range r.StepsOf(r.Self) {
 			if st.State == cases.Referred {
 				calls = append(calls, cases.Batch{For: cases.ForAcceptance, Step: st.ID})
 			}
@@ -148,19 +123,19 @@ func (s *Service) reportBatches(r *record) (list []cases.Batch, err error) {
 }
 
 // keepSignatures checks the signatures of a batch, and keeps them for those of its attempts that are now waiting.
-func (s *Service) keepSignatures(r *record, b batch, by cases.Staff, list []cases.Signature) error {
+func (s *Service) keepSignatures(r *casefile.Record, b batch, by cases.Staff, list []cases.Signature) error {
 	if len(list) == 0 {
 		return nil
 	}
 	if len(b.Requests) == 0 {
-		return invalid("/signatures", "omit them", "this call sends no request, so there is nothing to sign")
+		return casefile.Invalid("/signatures", "omit them", "this call sends no request, so there is nothing to sign")
 	}
 	var checked []exchange.Signature
 	for i, sig := range list {
 		at := fmt.Sprintf("/signatures/%d", i)
 		if sig.By == "" || sig.By != by.Operator && sig.By != by.Supervisor ||
 			slices.ContainsFunc(checked, func(have exchange.Signature) bool { return have.By == sig.By }) {
-			return invalid(at+"/by", "the operator and the supervisor of this call each sign once",
+			return casefile.Invalid(at+"/by", "the operator and the supervisor of this call each sign once",
 				"the signature is duplicated, or not from the operator or supervisor")
 		}
 		signer := s.party.OperatorProof(sig.By, sig.By == by.Supervisor)
@@ -170,36 +145,38 @@ func (s *Service) keepSignatures(r *record, b batch, by cases.Staff, list []case
 		}
 		signer.SignedAt = sig.At.Unix()
 		if signer.Signature, err = gm.ParseClientSignature(sig.Value); err != nil {
-			return invalid(at+"/value", "send DER, or r and s of 32 bytes each", "this is not an SM2 signature")
+			return casefile.Invalid(at+"/value", "send DER, or r and s of 32 bytes each",
+				"this is not an SM2 signature")
 		}
 		if why := signer.Fault(s.party.Engine, message, s.party.Clock()); why != "" {
-			return invalid(at,
+			return casefile.Invalid(at,
 				fmt.Sprintf("get the case again, and sign the batch for this %s in toSign with the key on "+
 					"the roster; see xinqiao manual integrate/cases", b.For), "the signature is invalid: %s", why)
 		}
 		checked = append(checked, exchange.Signature{By: sig.By, At: sig.At, Value: signer.Signature.ASN1()})
 	}
-	r.assign(b, by, checked)
+	assignAttempts(r, b, by, checked)
 	return nil
 }
 
-// assign gives officers, and their signatures, to those attempts of a batch that are now waiting.
-func (r *record) assign(b batch, by cases.Staff, signatures []exchange.Signature) {
+// assignAttempts gives officers, and their signatures, to those attempts of a batch that are now waiting.
+func assignAttempts(r *casefile.Record, b batch, by cases.Staff, signatures []exchange.Signature) {
 	for _, a := range b.attempts {
-		if n := r.need(a.Need); n.requested() && n.Attempt == a.Attempt {
-			a.Staff, a.Signatures = staff(by), signatures
-			r.keepAttempt(a)
+		if n := r.Need(a.Need); n.Requested() && n.Attempt == a.Attempt {
+			a.Staff, a.Signatures = casefile.Staff(by), signatures
+			keepAttempt(r, a)
 		}
 	}
 }
 
-func (r *record) keepAttempt(a signedAttempt) {
-	r.Signed = append(slices.DeleteFunc(r.Signed, func(old signedAttempt) bool { return old.Need == a.Need }), a)
+func keepAttempt(r *casefile.Record, a casefile.SignedAttempt) {
+	r.Signed = append(slices.DeleteFunc(r.Signed, func(old casefile.SignedAttempt) bool { return old.Need == a.Need }),
+		a)
 }
 
 // signRetry puts the attempts that an update has started in the names of the officers that it names. They also take
 // over from the case's officers who have left.
-func (s *Service) signRetry(ctx context.Context, r *record, b batch, u cases.Update) error {
+func (s *Service) signRetry(ctx context.Context, r *casefile.Record, b batch, u cases.Update) error {
 	by := cases.Staff{Operator: u.Operator, Supervisor: u.Supervisor}
 	if len(u.Signatures) == 0 && by == (cases.Staff{}) {
 		return nil
@@ -211,14 +188,15 @@ func (s *Service) signRetry(ctx context.Context, r *record, b batch, u cases.Upd
 	started := *r
 	started.Needs = nil
 	for _, a := range b.attempts {
-		if n := r.need(a.Need); n.Attempt == a.Attempt {
+		if n := r.Need(a.Need); n.Attempt == a.Attempt {
 			started.Needs = append(started.Needs, *n)
 		}
 	}
 	switch {
-	case len(vacant) > 0 || slices.ContainsFunc(r.Needs, func(n need) bool { return n.Cause == noClerk }):
-	case len(u.Retry) == 0 && (len(u.Signatures) > 0 || !r.handledBy(by.Operator)):
-		return invalid("/retry", "list the needs to retry, or omit the officers",
+	case len(vacant) > 0 || slices.ContainsFunc(r.Needs,
+		func(n casefile.Need) bool { return n.Cause == casefile.NoClerk }):
+	case len(u.Retry) == 0 && (len(u.Signatures) > 0 || !handledBy(r, by.Operator)):
+		return casefile.Invalid("/retry", "list the needs to retry, or omit the officers",
 			"operator, supervisor and signatures belong to a retry, or to a case whose officers have left")
 	case len(u.Retry) == 0 || len(started.Needs) == 0: // the call is a repetition
 		return nil
@@ -231,7 +209,7 @@ func (s *Service) signRetry(ctx context.Context, r *record, b batch, u cases.Upd
 		return err
 	}
 	r.Posts = started.Posts
-	r.takeOver(vacant, by)
-	r.assign(b, by, nil)
+	takeOver(r, vacant, by)
+	assignAttempts(r, b, by, nil)
 	return s.keepSignatures(r, b, by, u.Signatures)
 }

@@ -6,13 +6,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/casework/casefile"
 )
-
-// A confirmedSigner is a guardian or legal representative whom a register has confirmed for a draft's sheet.
-type confirmedSigner struct {
-	Actor exchange.Subject         `cbor:"1,keyasint"`
-	Ref   exchange.RelationshipRef `cbor:"2,keyasint"`
-}
 
 // signerField returns the pointer to whoever has signed a sheet in another's place.
 func signerField(signed cases.SignedSheet) string {
@@ -39,14 +34,14 @@ func aboutPerson(pointer string, err error) error {
 
 // confirmSigner asks the registers about a guardian or representative for whom paper evidence is missing or not
 // enough. The stored draft keeps the confirmation, so that a dry run or a corrected application records no second one.
-func (s *Service) confirmSigner(ctx context.Context, r *record, signed *cases.SignedSheet, clerk exchange.Operator,
-	c exchange.Covered) error {
+func (s *Service) confirmSigner(ctx context.Context, r *casefile.Record, signed *cases.SignedSheet,
+	clerk exchange.Operator, c exchange.Covered) error {
 	claimed := cmp.Or(signed.Guardian, signed.Representative)
 	if claimed == nil || claimed.Mandate != nil || claimed.Relationship != nil {
 		return nil
 	}
 	d := *claimed
-	if known := r.person(signed.Party).Sheet.Signer; known != nil && known.Actor == d.Subject {
+	if known := r.Person(signed.Party).Sheet.Signer; known != nil && known.Actor == d.Subject {
 		if valid, err := s.cfg.Consents.MayAct(ctx, c.Subject, d.Subject, &known.Ref); err != nil {
 			return err
 		} else if valid {
@@ -65,10 +60,10 @@ func (s *Service) confirmSigner(ctx context.Context, r *record, signed *cases.Si
 	if confirmed.Relationship == d.Relationship {
 		return nil
 	}
-	draft, err := s.store.load(r.ID) // r has the application entered, which may yet be refused
+	draft, err := s.store.Load(r.ID) // r has the application entered, which may yet be refused
 	if err != nil {
 		return err
 	}
-	draft.person(signed.Party).Sheet.Signer = &confirmedSigner{d.Subject, *confirmed.Relationship}
-	return s.store.commit(draft)
+	draft.Person(signed.Party).Sheet.Signer = &casefile.ConfirmedSigner{Actor: d.Subject, Ref: *confirmed.Relationship}
+	return s.store.Commit(draft)
 }

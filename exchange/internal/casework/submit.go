@@ -9,6 +9,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/casework/casefile"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -25,7 +26,7 @@ func (s *Service) Submit(ctx context.Context, by cases.Caller, a cases.Applicati
 	if err != nil {
 		return cases.Case{}, err
 	}
-	return s.change(ctx, by, a.Plan, func(r *record) (cases.Case, error) {
+	return s.change(ctx, by, a.Plan, func(r *casefile.Record) (cases.Case, error) {
 		if r.State == cases.Draft {
 			r.Submitted = digest
 			if r.Extends != nil {
@@ -35,8 +36,8 @@ func (s *Service) Submit(ctx context.Context, by cases.Caller, a cases.Applicati
 			if err := s.admit(ctx, by, r, a, open); err != nil {
 				return cases.Case{}, err
 			}
-		} else if !r.hasSubmission(digest) {
-			return cases.Case{}, conflict("add to it with POST /api/v1/cases/{id}/updates",
+		} else if !hasSubmission(r, digest) {
+			return cases.Case{}, casefile.Conflict("add to it with POST /api/v1/cases/{id}/updates",
 				"this plan was already submitted with other content")
 		}
 		return s.advanceAndReport(ctx, r, by)
@@ -45,15 +46,15 @@ func (s *Service) Submit(ctx context.Context, by cases.Caller, a cases.Applicati
 
 // apply checks an application and enters it in r. It stores only what confirmSigner keeps.
 // The caller holds the lock.
-func (s *Service) apply(ctx context.Context, r *record, law profile.Profile, a cases.Application) error {
+func (s *Service) apply(ctx context.Context, r *casefile.Record, law profile.Profile, a cases.Application) error {
 	planned, err := s.batch(r, cases.ForApplication, "") // before the sheets rule out any need
 	if err != nil {
 		return err
 	}
-	if err := r.readChoices(a.Sheets); err != nil {
+	if err := readChoices(r, a.Sheets); err != nil {
 		return err
 	}
-	if err := r.skipDeclinedSteps(); err != nil {
+	if err := skipDeclinedSteps(r); err != nil {
 		return err
 	}
 	if _, err := s.operator(ctx, r, a.Operator); err != nil { // the registers are asked in this name
@@ -64,36 +65,36 @@ func (s *Service) apply(ctx context.Context, r *record, law profile.Profile, a c
 			return under(fmt.Sprintf("/sheets/%d", i), err)
 		}
 	}
-	r.noteProofs(a.Sheets, s.party.Clock())
+	noteProofs(r, a.Sheets, s.party.Clock())
 	if err := s.confirmInAdvance(ctx, r, a.Names); err != nil {
 		return err
 	}
-	r.declineUncovered()
-	if r.Extends != nil && find(r.Needs, (*need).requested) == nil {
-		return invalid("/plan", "delete the draft; the earlier consents last until their end",
+	r.DeclineUncovered()
+	if r.Extends != nil && casefile.Find(r.Needs, (*casefile.Need).Requested) == nil {
+		return casefile.Invalid("/plan", "delete the draft; the earlier consents last until their end",
 			"the sheets agree to no material, so there is nothing to extend")
 	}
-	if err := r.supply(a.Materials); err != nil {
+	if err := supplyMaterials(r, a.Materials); err != nil {
 		return err
 	}
 	if err := s.readHeirs(ctx, r, a.Heirs); err != nil {
 		return err
 	}
-	if err := r.enter(a.Form); err != nil {
+	if err := r.Enter(a.Form); err != nil {
 		return err
 	}
 	if err := s.checkStaff(ctx, r, law, a.Staff, ""); err != nil {
 		return err
 	}
 	if r.Extends != nil { // its requests are not those of the case's own officers
-		r.assign(planned, a.Staff, nil)
+		assignAttempts(r, planned, a.Staff, nil)
 	}
 	return s.keepSignatures(r, planned, a.Staff, a.Signatures)
 }
 
 // admit is the guard of a submission and of an extension. It enters the application in the draft r, and calls store
 // while no other case can take the same scans.
-func (s *Service) admit(ctx context.Context, by cases.Caller, r *record, a cases.Application,
+func (s *Service) admit(ctx context.Context, by cases.Caller, r *casefile.Record, a cases.Application,
 	store func(profile.Profile) error) error {
 	if err := s.checkLead(ctx, r); err != nil {
 		return err
@@ -105,10 +106,10 @@ func (s *Service) admit(ctx context.Context, by cases.Caller, r *record, a cases
 	if err != nil {
 		return err
 	}
-	if err := r.checkDuties(by, ""); err != nil { // the right may have ended since the plan
+	if err := checkDuties(r, by, ""); err != nil { // the right may have ended since the plan
 		return err
 	}
-	if err := s.checkCounterDuties(r, by, func(*need) bool { return true }); err != nil {
+	if err := s.checkCounterDuties(r, by, func(*casefile.Need) bool { return true }); err != nil {
 		return err
 	}
 	defer s.lockScans(r)()
@@ -116,7 +117,7 @@ func (s *Service) admit(ctx context.Context, by cases.Caller, r *record, a cases
 		return err
 	}
 	audit := func(c cases.NameConfirmation) error { return s.auditConfirmation(ctx, r, c) }
-	if err := concurrently(a.Names, audit); err != nil {
+	if err := casefile.Concurrently(a.Names, audit); err != nil {
 		return err
 	}
 	if err := s.storeScanLinks(r); err != nil {
@@ -125,17 +126,17 @@ func (s *Service) admit(ctx context.Context, by cases.Caller, r *record, a cases
 	return store(law)
 }
 
-func (s *Service) open(ctx context.Context, by cases.Caller, r *record, law profile.Profile,
+func (s *Service) open(ctx context.Context, by cases.Caller, r *casefile.Record, law profile.Profile,
 	a cases.Application) (err error) {
 	defer s.cfg.DB.Lock("case number\x00" + string(r.Number))()
-	if r.NumberKey, err = s.store.unusedNumber(r.Number); err != nil {
+	if r.NumberKey, err = s.store.UnusedNumber(r.Number); err != nil {
 		return err
 	}
-	r.State, r.Staff, r.Expires = cases.Open, staff(a.Staff), s.cfg.KeptUntil(law, s.party.Clock()).Unix()
-	if err := s.joint.start(ctx, r); err != nil {
+	r.State, r.Staff, r.Expires = cases.Open, casefile.Staff(a.Staff), s.cfg.KeptUntil(law, s.party.Clock()).Unix()
+	if err := s.joint.Start(ctx, r); err != nil {
 		return err
 	}
-	if err := s.store.save(r, s.party.Clock().Add(firstPause)); err != nil {
+	if err := s.store.Save(r, s.party.Clock().Add(firstPause)); err != nil {
 		return err
 	}
 	s.party.Log.Info("case opened", "system", by.System, "id", r.ID.String(), "matter", string(r.Matter.Matter))
@@ -144,15 +145,15 @@ func (s *Service) open(ctx context.Context, by cases.Caller, r *record, law prof
 }
 
 // readChoices notes which lines were ticked. Every sheet has to come back, with the root that it was given.
-func (r *record) readChoices(sheets []cases.SignedSheet) error {
+func readChoices(r *casefile.Record, sheets []cases.SignedSheet) error {
 	for i, signed := range sheets {
 		at := fmt.Sprintf("/sheets/%d", i)
-		p := r.person(signed.Party)
+		p := r.Person(signed.Party)
 		switch {
 		case p == nil || p.Sheet == nil:
-			return invalid(at+"/party", "see parties in the plan", "the plan has no sheet for this party")
-		case p.Sheet.Lines[0].State != unticked:
-			return invalid(at+"/party", "send each sheet once", "there are two sheets for %s", p.Party)
+			return casefile.Invalid(at+"/party", "see parties in the plan", "the plan has no sheet for this party")
+		case p.Sheet.Lines[0].State != casefile.LineUnticked:
+			return casefile.Invalid(at+"/party", "send each sheet once", "there are two sheets for %s", p.Party)
 		case signed.Root != p.Sheet.Root:
 			return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeSheet, Pointer: at + "/root",
 				Msg:  "the sheet that " + p.Party + " signed is not the one in this plan",
@@ -160,37 +161,33 @@ func (r *record) readChoices(sheets []cases.SignedSheet) error {
 		}
 		lines := p.Sheet.Lines
 		for j, number := range signed.Agreed {
-			if len(p.Sheet.numbered(number)) == 0 {
-				return p.Sheet.noSuchLine(fmt.Sprintf("%s/agreed/%d", at, j))
+			if len(p.Sheet.Numbered(number)) == 0 {
+				return p.Sheet.NoSuchLine(fmt.Sprintf("%s/agreed/%d", at, j))
 			}
 		}
 		for j := range lines {
-			lines[j].State = declined
-			ticked := slices.Contains(signed.Agreed, p.Sheet.number(j))
-			if ticked && (lines[j].Kind != cases.SensitiveLine || lines[j-1].State == agreed) {
-				lines[j].State = agreed
+			lines[j].State = casefile.LineDeclined
+			ticked := slices.Contains(signed.Agreed, p.Sheet.Number(j))
+			if ticked && (lines[j].Kind != cases.SensitiveLine || lines[j-1].State == casefile.LineAgreed) {
+				lines[j].State = casefile.LineAgreed
 			}
 		}
 	}
 	for _, p := range r.People {
-		if p.Sheet != nil && p.Sheet.Lines[0].State == unticked {
-			return invalid("/sheets", "send it with an empty list agreed if the person agrees to nothing",
+		if p.Sheet != nil && p.Sheet.Lines[0].State == casefile.LineUnticked {
+			return casefile.Invalid("/sheets", "send it with an empty list agreed if the person agrees to nothing",
 				"the sheet of %s is missing", p.Party)
 		}
 	}
 	return nil
 }
 
-func (sh *sheet) agreesToAny() bool {
-	return slices.ContainsFunc(sh.Lines, func(l line) bool { return l.State == agreed })
-}
-
 // readConsents turns each ticked main line of a sheet into a record that its grantee can register.
-func (s *Service) readConsents(ctx context.Context, r *record, law profile.Profile, signed cases.SignedSheet,
+func (s *Service) readConsents(ctx context.Context, r *casefile.Record, law profile.Profile, signed cases.SignedSheet,
 	clerk exchange.Operator) error {
-	p := r.person(signed.Party)
+	p := r.Person(signed.Party)
 	sh := p.Sheet
-	if !sh.agreesToAny() {
+	if !sh.AgreesToAny() {
 		return nil
 	}
 	if err := s.checkSigner(ctx, r, law, p, signed); err != nil {
@@ -198,11 +195,12 @@ func (s *Service) readConsents(ctx context.Context, r *record, law profile.Profi
 	}
 	verified := signed.Signature == nil
 	for i, l := range sh.Lines {
-		if l.Kind != cases.MainLine || l.State != agreed {
+		if l.Kind != cases.MainLine || l.State != casefile.LineAgreed {
 			continue
 		}
 		numbers := []int{i + 1}
-		if i+1 < len(sh.Lines) && sh.Lines[i+1].Kind == cases.SensitiveLine && sh.Lines[i+1].State == agreed {
+		if i+1 < len(sh.Lines) && sh.Lines[i+1].Kind == cases.SensitiveLine &&
+			sh.Lines[i+1].State == casefile.LineAgreed {
 			numbers = append(numbers, i+2)
 		}
 		excerpt, err := authority.NewExcerpt(s.party.Engine, sh.Blocks, numbers...)
@@ -215,7 +213,7 @@ func (s *Service) readConsents(ctx context.Context, r *record, law profile.Profi
 		if err := s.confirmSigner(ctx, r, &signed, clerk, excerpt.Covered()); err != nil {
 			return aboutPerson(signerField(signed), err)
 		}
-		b := r.basis(l.Basis)
+		b := r.Basis(l.Basis)
 		consent, err := s.consentOf(r, law, b, excerpt, signed)
 		if err == nil {
 			err = s.cfg.Consents.CheckSheet(ctx, consent)
@@ -226,27 +224,30 @@ func (s *Service) readConsents(ctx context.Context, r *record, law profile.Profi
 		b.Consent, b.Authority, verified = &consent, ledger.ID(consent.ID).String(), true
 	}
 	if !verified {
-		return invalid("/channel", "use the channel window or authenticated",
+		return casefile.Invalid("/channel", "use the channel window or authenticated",
 			"a digital signature is accepted only on a sheet that agrees to at least one request")
 	}
 	return nil
 }
 
 // checkSigner checks who has signed and witnessed a sheet, and keeps the evidence.
-func (s *Service) checkSigner(ctx context.Context, r *record, law profile.Profile, p *person,
+func (s *Service) checkSigner(ctx context.Context, r *casefile.Record, law profile.Profile, p *casefile.Person,
 	signed cases.SignedSheet) (err error) {
 	switch {
 	case !slices.Contains([]string{"window", "authenticated", "subject_key"}, signed.Channel):
-		return invalid("/channel", `use "window", "authenticated" or "subject_key"`, "channel is missing or unknown")
+		return casefile.Invalid("/channel", `use "window", "authenticated" or "subject_key"`,
+			"channel is missing or unknown")
 	case (signed.Channel == "subject_key") != (signed.Signature != nil):
-		return invalid("/signature", "send both or neither", "a signature goes with the channel subject_key")
+		return casefile.Invalid("/signature", "send both or neither", "a signature goes with the channel subject_key")
 	case signed.Channel != "subject_key" && len(signed.Evidence) == 0:
-		return invalid("/evidence", "send the SM3 hash of the signed sheet's scan, or of the login's assertion",
+		return casefile.Invalid("/evidence",
+			"send the SM3 hash of the signed sheet's scan, or of the login's assertion",
 			"evidence is missing")
 	case signed.Channel == "window" && len(signed.Officers) != 2:
-		return invalid("/officers", "name the two officers who were present", "a sheet on paper needs two witnesses")
+		return casefile.Invalid("/officers", "name the two officers who were present",
+			"a sheet on paper needs two witnesses")
 	case signed.Guardian == nil && policy.AgeOf(law, p.Subject, time.Unix(r.Created, 0)) == policy.Child:
-		return invalid("/guardian", "name the guardian who signed", "%s is under %d", p.Party, law.ConsentAge)
+		return casefile.Invalid("/guardian", "name the guardian who signed", "%s is under %d", p.Party, law.ConsentAge)
 	}
 	if err := s.cfg.Consents.CheckScans(ctx, p.Subject, signed.Evidence); err != nil {
 		return err
@@ -257,7 +258,8 @@ func (s *Service) checkSigner(ctx context.Context, r *record, law profile.Profil
 }
 
 // witnesses returns the roster entries of officers, who must be different people and serve in the case's unit.
-func (s *Service) witnesses(ctx context.Context, r *record, officers []exchange.Operator) ([]authority.Ticket, error) {
+func (s *Service) witnesses(ctx context.Context, r *casefile.Record, officers []exchange.Operator) (
+	[]authority.Ticket, error) {
 	tickets, err := s.cfg.Consents.Witnesses(ctx, "casework.witnesses", officers)
 	for i, t := range tickets {
 		if r.Unit != "" && t.Unit != r.Unit {
@@ -268,12 +270,13 @@ func (s *Service) witnesses(ctx context.Context, r *record, officers []exchange.
 }
 
 func otherUnit(pointer string) error {
-	return invalid(pointer, "name one of this unit's operators", "the operator is not on the roster of this unit")
+	return casefile.Invalid(pointer, "name one of this unit's operators",
+		"the operator is not on the roster of this unit")
 }
 
-func (s *Service) consentOf(r *record, law profile.Profile, b *basis, excerpt authority.Excerpt,
+func (s *Service) consentOf(r *casefile.Record, law profile.Profile, b *casefile.Basis, excerpt authority.Excerpt,
 	signed cases.SignedSheet) (authority.Record, error) {
-	e, sh := s.party.Engine, r.person(b.Party).Sheet
+	e, sh := s.party.Engine, r.Person(b.Party).Sheet
 	form := exchange.ConsentForm{Covered: excerpt.Covered(), NotBefore: time.Unix(r.Created, 0),
 		Notice: exchange.Notice{Template: authority.SheetTemplate, Version: sh.Version, Hash: sh.Root,
 			Lang: string(r.Lang)},
@@ -285,11 +288,11 @@ func (s *Service) consentOf(r *record, law profile.Profile, b *basis, excerpt au
 		form.Signature = &exchange.OwnSignature{Certificate: signed.Certificate, Value: signed.Signature,
 			Nonce: fmt.Sprintf("%x", excerpt.Blocks[1].Block.Nonce(e))}
 		for i := range sh.Lines {
-			ticked := slices.Contains(signed.Agreed, sh.number(i))
+			ticked := slices.Contains(signed.Agreed, sh.Number(i))
 			excerpt.Choices = append(excerpt.Choices, sh.Blocks[i+1].Choice(e, ticked))
 		}
 		if id, _, err = s.party.Reader.OwnID(*form.Signature); err != nil {
-			return authority.Record{}, invalid("/signature",
+			return authority.Record{}, casefile.Invalid("/signature",
 				"send the signer's certificate and those of its CAs, in DER",
 				"the certificate cannot be read: %v", err)
 		}
@@ -299,33 +302,18 @@ func (s *Service) consentOf(r *record, law profile.Profile, b *basis, excerpt au
 	}
 	consent, err := authority.FromConsent(id, b.Grantee, form, law, s.party.Clock())
 	if err != nil {
-		return consent, invalid("", "see xinqiao manual integrate/cases for who can sign a sheet", "%v", err)
+		return consent, casefile.Invalid("", "see xinqiao manual integrate/cases for who can sign a sheet", "%v", err)
 	}
 	consent.Sheet = &excerpt
 	return consent, nil
 }
 
-// declineUncovered marks the needs that no consent covers completely.
-func (r *record) declineUncovered() {
-	for i := range r.Needs {
-		n := &r.Needs[i]
-		if !n.requested() {
-			continue
-		}
-		b, spec := r.basis(n.Basis), r.spec(n.ID)
-		uncovered := func(v exchange.View) bool {
-			return b.Consent == nil || !slices.Contains(b.Consent.Views, exchange.ItemView{Item: spec.Item, View: v})
-		}
-		if b.Kind == exchange.BasisConsent && slices.ContainsFunc(spec.Views, uncovered) {
-			n.set(cases.Declined, notAgreed)
-		}
-	}
-}
-
 // operator returns the roster entry of an officer who can handle the case.
-func (s *Service) operator(ctx context.Context, r *record, o exchange.Operator) (t authority.Ticket, err error) {
+func (s *Service) operator(ctx context.Context, r *casefile.Record, o exchange.Operator) (
+	t authority.Ticket, err error) {
 	if !o.Valid() {
-		return t, invalid("/operator", "name the officer who handles the case", "operator is missing or malformed")
+		return t, casefile.Invalid("/operator", "name the officer who handles the case",
+			"operator is missing or malformed")
 	}
 	t, err = s.party.ActiveTicket(ctx, "casework.staff", "/operator", o, false)
 	if err == nil && r.Unit != "" && t.Unit != r.Unit {
@@ -335,28 +323,30 @@ func (s *Service) operator(ctx context.Context, r *record, o exchange.Operator) 
 }
 
 // checkStaff refuses staff whom every holder would deny. The empty step stands for every need of this department.
-func (s *Service) checkStaff(ctx context.Context, r *record, law profile.Profile, st cases.Staff, step string) error {
+func (s *Service) checkStaff(ctx context.Context, r *casefile.Record, law profile.Profile, st cases.Staff,
+	step string) error {
 	const op = "casework.staff"
 	ticket, err := s.operator(ctx, r, st.Operator)
 	if err != nil {
 		return err
 	}
-	r.notePost(s.postOf(ticket, false))
+	notePost(r, s.postOf(ticket, false))
 	if st.Supervisor == "" {
-		minor := find(r.Needs, func(n *need) bool {
-			return n.requested() && r.obtainer(n.ID) == r.Self && (step == "" || r.spec(n.ID).Step == step) &&
-				policy.AgeOf(law, r.person(n.Party).Subject, s.party.Clock()) != policy.Adult
+		minor := casefile.Find(r.Needs, func(n *casefile.Need) bool {
+			return n.Requested() && r.Obtainer(n.ID) == r.Self && (step == "" || r.Spec(n.ID).Step == step) &&
+				policy.AgeOf(law, r.Person(n.Party).Subject, s.party.Clock()) != policy.Adult
 		})
 		if minor != nil {
-			return invalid("/supervisor", "name the supervisor who approved it",
+			return casefile.Invalid("/supervisor", "name the supervisor who approved it",
 				"%s is a minor, so the requests need a supervisor", minor.Party)
 		}
 		return nil
 	}
 	approver, err := s.party.ActiveTicket(ctx, op, "/supervisor", st.Supervisor, true)
 	if err == nil && (approver.Role != policy.Supervisor || approver.SamePerson(ticket)) {
-		err = invalid("/supervisor", "name another person, who has the role supervisor", "this is not a supervisor")
+		err = casefile.Invalid("/supervisor", "name another person, who has the role supervisor",
+			"this is not a supervisor")
 	}
-	r.notePost(s.postOf(approver, true))
+	notePost(r, s.postOf(approver, true))
 	return err
 }

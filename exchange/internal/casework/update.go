@@ -8,17 +8,19 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/casework/casefile"
+	"xinqiao/exchange/internal/casework/joint"
 	"xinqiao/policy/matter"
 )
 
 // Update adds materials and form values to an open case, confirms names, requests needs again, and lets a colleague
 // take over from officers who have left.
 func (s *Service) Update(ctx context.Context, by cases.Caller, id string, u cases.Update) (cases.Case, error) {
-	return s.change(ctx, by, id, func(r *record) (cases.Case, error) { return s.update(ctx, by, r, u) })
+	return s.change(ctx, by, id, func(r *casefile.Record) (cases.Case, error) { return s.update(ctx, by, r, u) })
 }
 
-func (s *Service) update(ctx context.Context, by cases.Caller, r *record, u cases.Update) (cases.Case, error) {
-	if err := r.requireOpen(); err != nil {
+func (s *Service) update(ctx context.Context, by cases.Caller, r *casefile.Record, u cases.Update) (cases.Case, error) {
+	if err := requireOpen(r); err != nil {
 		return cases.Case{}, err
 	}
 	confirmed, err := s.checkConfirmations(ctx, r, u.Names)
@@ -29,7 +31,7 @@ func (s *Service) update(ctx context.Context, by cases.Caller, r *record, u case
 		return cases.Case{}, err
 	}
 	if len(u.Retry) > 0 { // a revocation may not have reached the stored case yet
-		if err := s.reread(ctx, r, &responses{}); err != nil {
+		if err := s.reread(ctx, r, &casefile.Responses{}); err != nil {
 			return cases.Case{}, err
 		}
 	}
@@ -37,88 +39,89 @@ func (s *Service) update(ctx context.Context, by cases.Caller, r *record, u case
 	if err != nil {
 		return cases.Case{}, err
 	}
-	if err := r.supply(u.Materials); err != nil {
+	if err := supplyMaterials(r, u.Materials); err != nil {
 		return cases.Case{}, err
 	}
-	if err := r.enter(u.Form); err != nil {
+	if err := r.Enter(u.Form); err != nil {
 		return cases.Case{}, err
 	}
-	if err := r.retry(u.Retry); err != nil {
+	if err := retryNeeds(r, u.Retry); err != nil {
 		return cases.Case{}, err
 	}
 	if err := s.signRetry(ctx, r, failed, u); err != nil {
 		return cases.Case{}, err
 	}
-	retried := func(n *need) bool { return slices.Contains(u.Retry, n.ref()) }
+	retried := func(n *casefile.Need) bool { return slices.Contains(u.Retry, n.Ref()) }
 	if err := s.checkCounterDuties(r, by, retried); err != nil {
 		return cases.Case{}, err
 	}
 	if err := s.recordConfirmations(ctx, r, u.Names, confirmed); err != nil {
 		return cases.Case{}, err
 	}
-	r.forwardForm(u.Form)
+	joint.ForwardForm(r, u.Form)
 	return s.saveAndAdvance(ctx, r, by)
 }
 
 // saveAndAdvance makes a caller's change durable before it acts on it.
-func (s *Service) saveAndAdvance(ctx context.Context, r *record, by cases.Caller) (cases.Case, error) {
+func (s *Service) saveAndAdvance(ctx context.Context, r *casefile.Record, by cases.Caller) (cases.Case, error) {
 	r.Pause = 0
-	if err := s.store.save(r, s.party.Clock().Add(firstPause)); err != nil {
+	if err := s.store.Save(r, s.party.Clock().Add(firstPause)); err != nil {
 		return cases.Case{}, err
 	}
 	return s.advanceAndReport(ctx, r, by)
 }
 
-func (r *record) requireOpen() error {
+func requireOpen(r *casefile.Record) error {
 	switch r.State {
 	case cases.Draft:
-		return conflict("submit it with POST /api/v1/cases", "the case is still a draft")
+		return casefile.Conflict("submit it with POST /api/v1/cases", "the case is still a draft")
 	case cases.Closed:
-		return conflict("plan a new case, with a new number", "the case is closed")
+		return casefile.Conflict("plan a new case, with a new number", "the case is closed")
 	}
 	return nil
 }
 
-func (r *record) unknownNeed(pointer string) error {
+func unknownNeed(r *casefile.Record, pointer string) error {
 	var known []string
 	for _, n := range r.Needs {
-		if r.obtainer(n.ID) == r.Self {
+		if r.Obtainer(n.ID) == r.Self {
 			known = append(known, n.Party+"/"+n.ID)
 		}
 	}
-	return invalid(pointer, "this department's needs are: "+strings.Join(known, ", "),
+	return casefile.Invalid(pointer, "this department's needs are: "+strings.Join(known, ", "),
 		"the case has no such need for this party")
 }
 
 // ownNeed returns a need that this department obtains.
-func (r *record) ownNeed(pointer string, ref cases.Ref) (*need, error) {
-	n := r.need(ref)
-	if n == nil || r.obtainer(n.ID) != r.Self {
-		return nil, r.unknownNeed(pointer)
+func ownNeed(r *casefile.Record, pointer string, ref cases.Ref) (*casefile.Need, error) {
+	n := r.Need(ref)
+	if n == nil || r.Obtainer(n.ID) != r.Self {
+		return nil, unknownNeed(r, pointer)
 	}
 	return n, nil
 }
 
-// supply records materials that did not come through the exchange. Paper is always accepted, and the case records why.
-func (r *record) supply(list []cases.Material) error {
+// supplyMaterials records materials that did not come through the exchange. Paper is always accepted, and the case
+// records why.
+func supplyMaterials(r *casefile.Record, list []cases.Material) error {
 	for i, m := range list {
 		at := fmt.Sprintf("/materials/%d", i)
-		n, err := r.ownNeed(at, m.Ref)
+		n, err := ownNeed(r, at, m.Ref)
 		if err != nil {
 			return err
 		}
-		origin := r.spec(n.ID).Origin
+		origin := r.Spec(n.ID).Origin
 		switch shareable := origin == matter.Exchange || origin == matter.Deposit; {
 		case m.Reason != "" && !exchange.Purpose(m.Reason).Valid():
-			return invalid(at+"/reason", `use a code such as "own-choice"`,
+			return casefile.Invalid(at+"/reason", `use a code such as "own-choice"`,
 				"reason is not a code of a-z, 0-9, _ and - that begins with a letter")
 		case m.Reason != "":
 			n.Reason = m.Reason
 		case !shareable || n.Status == cases.Supplied:
-		case r.heldBack(n): // its cause would tell the response
-			n.Reason = string(awaitsName)
-		case n.inUse() || n.Cause == notSubmitted:
-			return invalid(at+"/reason", `say why paper was taken, for example "own-choice"`,
+		case r.HeldBack(n): // its cause would tell the response
+			n.Reason = string(casefile.AwaitsName)
+		case n.InUse() || n.Cause == casefile.NotSubmitted:
+			return casefile.Invalid(at+"/reason", `say why paper was taken, for example "own-choice"`,
 				"this material can be shared, and must not be demanded from the person")
 		default:
 			n.Reason = string(n.Cause)
@@ -126,44 +129,38 @@ func (r *record) supply(list []cases.Material) error {
 		n.Values = map[exchange.Field]string{}
 		for j, f := range m.Fields {
 			if !f.Field.Valid() {
-				return invalid(fmt.Sprintf("%s/fields/%d/field", at, j), "see from in the matter's form",
+				return casefile.Invalid(fmt.Sprintf("%s/fields/%d/field", at, j), "see from in the matter's form",
 					"this is not a field name")
 			}
-			if n.Values[f.Field], err = oneLine(fmt.Sprintf("%s/fields/%d/value",
-				at, j), f.Value, maxValue); err != nil {
+			if n.Values[f.Field], err = casefile.OneLine(fmt.Sprintf("%s/fields/%d/value",
+				at, j), f.Value, casefile.MaxValue); err != nil {
 				return err
 			}
 		}
 		n.Exchange = ""
-		n.set(cases.Supplied, "")
+		n.Set(cases.Supplied, "")
 	}
 	return nil
 }
 
-// retry starts a new attempt at needs whose last one has failed. A need that is waiting or met is left alone, so that
-// repeating the call causes no second access.
-func (r *record) retry(list []cases.Ref) error {
+// retryNeeds starts a new attempt at needs whose last one has failed. A need that is waiting or met is left alone, so
+// that repeating the call causes no second access.
+func retryNeeds(r *casefile.Record, list []cases.Ref) error {
 	for i, ref := range list {
 		at := fmt.Sprintf("/retry/%d", i)
-		n, err := r.ownNeed(at, ref)
+		n, err := ownNeed(r, at, ref)
 		if err != nil {
 			return err
 		}
-		if n.requested() || n.inUse() {
+		if n.Requested() || n.InUse() {
 			continue
 		}
-		if !r.retriable(n) {
-			return invalid(at, "take paper, or plan a new case", "this need has no legal basis, or is no longer wanted")
+		if !r.Retriable(n) {
+			return casefile.Invalid(at, "take paper, or plan a new case",
+				"this need has no legal basis, or is no longer wanted")
 		}
 		n.Attempt++
-		n.set(cases.Waiting, holderUnavailable)
+		n.Set(cases.Waiting, casefile.HolderUnavailable)
 	}
 	return nil
-}
-
-// retriable reports whether the last attempt at a need has failed, and another is permitted.
-func (r *record) retriable(n *need) bool {
-	b := r.basis(n.Basis)
-	return b != nil && b.Registered && !n.requested() && !n.Status.Satisfied() && n.Status != cases.Declined &&
-		!r.stepEnded(n)
 }

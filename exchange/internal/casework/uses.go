@@ -18,13 +18,13 @@ func (s *Service) CountOpen(ctx context.Context, uses []impact.Use) error {
 	if !slices.ContainsFunc(uses, func(u impact.Use) bool { return u.Kind == impact.Matter }) {
 		return nil
 	}
-	ids, err := s.store.openIDs(maxCounted)
+	ids, err := s.store.OpenIDs(maxCounted)
 	if err != nil {
 		return err
 	}
 	open := map[exchange.Matter]int{}
 	for _, id := range ids {
-		r, found, err := s.store.cases.Get(id[:])
+		r, found, err := s.store.Cases.Get(id[:])
 		if err := errors.Join(err, ctx.Err()); err != nil {
 			return err
 		}

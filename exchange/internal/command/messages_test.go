@@ -28,7 +28,9 @@ const sharedCatalogue = "i18n"
 
 // foreignSources are the packages outside this program whose messages it translates.
 var foreignSources = []string{"exchange", "exchange/internal/admin", "exchange/internal/broker", "exchange/internal/core/governance",
-	"exchange/internal/casework", "exchange/internal/citizen/complaint", "exchange/internal/privacy/correction/recall",
+	"exchange/internal/casework", "exchange/internal/casework/casefile", "exchange/internal/casework/counter",
+	"exchange/internal/casework/joint",
+	"exchange/internal/citizen/complaint", "exchange/internal/privacy/correction/recall",
 	"exchange/internal/readable/stamp", "exchange/internal/core/seal", "exchange/internal/peer/feature",
 	"exchange/internal/node", "exchange/internal/node/*",
 	"exchange/internal/node/editing/*", "exchange/internal/core/normalize",

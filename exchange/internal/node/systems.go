@@ -9,7 +9,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/casework"
+	"xinqiao/exchange/internal/casework/casefile"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/node/service"
 	"xinqiao/exchange/internal/server"
@@ -36,7 +36,7 @@ func endpointNames(endpoints []exchange.Endpoint) (names []string) {
 // mayAsk reports whether a system could put a question now.
 func (n *Node) mayAsk(system string) bool {
 	systems := slices.Concat(n.restored.systems.Load().Waiting, n.api.Systems())
-	return casework.IsCounter(system) || slices.ContainsFunc(systems, func(s server.System) bool {
+	return casefile.IsCounter(system) || slices.ContainsFunc(systems, func(s server.System) bool {
 		return s.Name == system && slices.Contains(s.Scopes, server.ScopeExchange) && n.host.Clock().Before(s.Ends())
 	})
 }

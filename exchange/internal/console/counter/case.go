@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/casework"
+	casecounter "xinqiao/exchange/internal/casework/counter"
 	"xinqiao/exchange/internal/console/web"
 	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/internal/oversight/signing"
@@ -18,12 +19,12 @@ import (
 func caseAddress(id string) string { return counterPath + "/cases/" + id }
 
 type counterCase struct {
-	casework.View
+	casecounter.View
 	Witnesses, Supervisors []web.Option
 }
 
 // openCase returns the request's case, and ends the clerk's inquiry for anybody who is not a party to it.
-func (r counter) openCase() (casework.View, error) {
+func (r counter) openCase() (casecounter.View, error) {
 	v, err := r.desk.View(r.Context(), r.PathValue("id"))
 	var parties []exchange.Subject
 	for _, p := range v.Parties {
@@ -96,7 +97,7 @@ func (r counter) changeCase() error {
 }
 
 // extend plans an extension, which is then signed and submitted like a new case.
-func (r counter) extend(v casework.View) error {
+func (r counter) extend(v casecounter.View) error {
 	p := cases.Plan{Extends: v.ID, NotAfter: r.Form.EndOfDay("ends")}
 	if p.NotAfter.IsZero() && r.Form.Text("ends") != "" {
 		return web.Invalid("ends", "counter.error.notAfter")
@@ -109,11 +110,11 @@ func (r counter) extend(v casework.View) error {
 }
 
 // after returns the address of the part of a case's page that the clerk has worked on.
-func after(v casework.View, id ...string) string {
+func after(v casecounter.View, id ...string) string {
 	return caseAddress(v.ID) + "#" + strings.Join(id, "-")
 }
 
-func (r counter) closeCase(v casework.View) error {
+func (r counter) closeCase(v casecounter.View) error {
 	closing := cases.Closing{Operator: r.staff().Operator, Result: r.Form.Get("result"), Reason: r.Form.Get("reason")}
 	switch {
 	case closing.Result == "" && r.Form.Has("result"): // a program need not send the field
@@ -138,7 +139,7 @@ func (r counter) closeCase(v casework.View) error {
 	return r.Done(counterPath, r.explain(err))
 }
 
-func (r counter) retry(v casework.View, need cases.Ref) error {
+func (r counter) retry(v casecounter.View, need cases.Ref) error {
 	r.Form.As("supervisor", need.Party+"-"+need.Need+"-supervisor")
 	u := cases.Update{Retry: []cases.Ref{need}, Operator: r.staff().Operator, Supervisor: r.staff().Supervisor}
 	requests, err := r.batchRequests(v, cases.ForRetry, "", &u.Signatures)
@@ -152,7 +153,7 @@ func (r counter) retry(v casework.View, need cases.Ref) error {
 }
 
 // reportStep reports on one of this department's steps in a joint case.
-func (r counter) reportStep(v casework.View, step string) (err error) {
+func (r counter) reportStep(v casecounter.View, step string) (err error) {
 	r.Form.As("supervisor", step+"-supervisor")
 	r.Form.Uses("do", step+"-report", "reason")
 	state, result, _ := strings.Cut(r.Form.Text(step+"-report"), "-")

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/text/width"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/casework"
+	casecounter "xinqiao/exchange/internal/casework/counter"
 	"xinqiao/exchange/internal/console/web"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/lang"
@@ -25,7 +25,7 @@ const counterPath = "/console/counter"
 
 // Counter handles cases for clerks, with the backends of the API.
 type Counter interface {
-	Desk(ctx context.Context, clerk exchange.Operator, l lang.Language) (casework.Desk, error)
+	Desk(ctx context.Context, clerk exchange.Operator, l lang.Language) (casecounter.Desk, error)
 	Definitions(ctx context.Context) ([]matter.Definition, error)
 	// WriteCopy writes the annotated copy of a file in a response to system.
 	WriteCopy(ctx context.Context, system, id string, field exchange.Field, open func(size int64) io.Writer) error
@@ -67,7 +67,7 @@ func Area(d Deps) *web.Area {
 type counter struct {
 	*web.Request
 	Deps
-	desk casework.Desk
+	desk casecounter.Desk
 }
 
 // at returns a handler that works at the counter of the request's clerk.
@@ -89,7 +89,7 @@ func (r counter) matters() ([]matter.Definition, error) {
 
 type counterList struct {
 	Matters []matter.Definition
-	Cases   []casework.Listed
+	Cases   []casecounter.Listed
 	Search  string // the session's token for the search, if there is one
 	Next    string
 	Batches []web.Task

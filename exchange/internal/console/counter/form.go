@@ -6,7 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/internal/casework"
+	casecounter "xinqiao/exchange/internal/casework/counter"
 	"xinqiao/exchange/internal/console/web"
 	"xinqiao/exchange/internal/core/webui"
 )
@@ -39,7 +39,7 @@ func formField(r *web.Request, person string, f cases.FormField) web.Field {
 }
 
 // saveForm enters what the clerk has changed.
-func (r counter) saveForm(v casework.View) error {
+func (r counter) saveForm(v casecounter.View) error {
 	var u cases.Update
 	var places []place
 	for _, f := range v.Form {

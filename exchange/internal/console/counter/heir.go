@@ -7,7 +7,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/internal/casework"
+	casecounter "xinqiao/exchange/internal/casework/counter"
 	"xinqiao/exchange/internal/console/web"
 	"xinqiao/exchange/internal/oversight/signing"
 )
@@ -23,7 +23,7 @@ func (v counterCase) Relatives() (list []web.Option) {
 }
 
 // heir reads a relative's application for the records of p, and returns it with what the witness confirms.
-func (r counter) heir(v casework.View, p casework.PersonView) (h cases.Heir, _ []signing.Field, err error) {
+func (r counter) heir(v casecounter.View, p casecounter.PersonView) (h cases.Heir, _ []signing.Field, err error) {
 	prefix := p.Party.Party + "-"
 	h = cases.Heir{Deceased: p.Party.Party, Relative: r.Form.Text(prefix + "relative"), Officers: r.officers(),
 		Kinship:  exchange.Kinship(r.Form.Text(prefix + "kinship")),

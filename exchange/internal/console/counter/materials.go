@@ -10,7 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/internal/casework"
+	casecounter "xinqiao/exchange/internal/casework/counter"
 	"xinqiao/exchange/internal/console/web"
 )
 
@@ -27,12 +27,12 @@ func isUnmet(d exchange.Disclosed) bool {
 }
 
 // hasUnmet reports whether a condition on the whole material fails.
-func hasUnmet(m casework.MaterialView) bool {
+func hasUnmet(m casecounter.MaterialView) bool {
 	return m.Answer != nil && slices.ContainsFunc(m.Answer.Fields, isUnmet)
 }
 
 // cells words a material's values. The first list is about the whole material, and each other one is a row.
-func cells(r *web.Request, m casework.MaterialView) (rows [][]materialCell) {
+func cells(r *web.Request, m casecounter.MaterialView) (rows [][]materialCell) {
 	for i, row := range append([]exchange.Row{{Fields: m.Answer.Fields}}, m.Answer.Rows...) {
 		var cells []materialCell
 		for _, d := range row.Fields {

@@ -7,7 +7,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/internal/casework"
+	casecounter "xinqiao/exchange/internal/casework/counter"
 	"xinqiao/exchange/internal/console/web"
 	"xinqiao/exchange/internal/oversight/signing"
 )
@@ -25,7 +25,7 @@ func (r counter) confirmedInAdvance(p cases.Party) (cases.NameConfirmation, bool
 }
 
 // confirmName has the clerk and a witness sign that they have checked a party's identity document.
-func (r counter) confirmName(v casework.View, party string) error {
+func (r counter) confirmName(v casecounter.View, party string) error {
 	r.Form.As("witness", party+"-witness")
 	i := slices.IndexFunc(v.Parties, func(p cases.Party) bool { return p.Party == party })
 	if i < 0 {

@@ -8,7 +8,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/internal/casework"
+	casecounter "xinqiao/exchange/internal/casework/counter"
 	"xinqiao/exchange/internal/console/web"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/policy/authority"
@@ -51,7 +51,7 @@ func turn(signer string, p signing.Payload, keep func(by exchange.Operator, der 
 
 // batchRequests asks the staff to sign the requests that a call sends, if there are any. They always sign: leaving it
 // to the holder to demand that would record a denial.
-func (r counter) batchRequests(v casework.View, call cases.Call, step string, into *[]cases.Signature) (
+func (r counter) batchRequests(v casecounter.View, call cases.Call, step string, into *[]cases.Signature) (
 	list []signing.Request, err error) {
 	batch, ok := v.Batch(call, step)
 	if !ok {

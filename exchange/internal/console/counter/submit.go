@@ -15,7 +15,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/internal/casework"
+	casecounter "xinqiao/exchange/internal/casework/counter"
 	"xinqiao/exchange/internal/console/web"
 	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/internal/oversight/signing"
@@ -48,7 +48,7 @@ func (r counter) acceptScans() error {
 }
 
 // files returns the names of the accepted files in a field, by hash.
-func (r counter) files(p casework.PersonView, field string) map[string]string {
+func (r counter) files(p casecounter.PersonView, field string) map[string]string {
 	files := map[string]string{}
 	for _, token := range r.Form.Values[p.Party.Party+"-"+field+"-hash"] {
 		if hash, name, ok := r.desk.Scan(r.PathValue("id"), token); ok {
@@ -58,7 +58,7 @@ func (r counter) files(p casework.PersonView, field string) map[string]string {
 	return files
 }
 
-func (r counter) scans(p casework.PersonView, field string) ([]string, error) {
+func (r counter) scans(p casecounter.PersonView, field string) ([]string, error) {
 	list := slices.Sorted(maps.Keys(r.files(p, field)))
 	if len(list) == 0 || len(list) > maxScans {
 		return nil,
@@ -71,7 +71,7 @@ func (r counter) officers() []exchange.Operator {
 	return []exchange.Operator{r.desk.Clerk.Operator, exchange.Operator(r.Form.Text("witness"))}
 }
 
-func (r counter) signedSheet(m exchange.Matter, p casework.PersonView) (s cases.SignedSheet, err error) {
+func (r counter) signedSheet(m exchange.Matter, p casecounter.PersonView) (s cases.SignedSheet, err error) {
 	prefix := p.Party.Party + "-"
 	s = cases.SignedSheet{Party: p.Party.Party, Root: p.Sheet.Root, Channel: "window", Officers: r.officers()}
 	s.Agreed = slices.DeleteFunc(p.Sheet.Numbers(), func(n int) bool {
@@ -112,7 +112,7 @@ func (r counter) signedSheet(m exchange.Matter, p casework.PersonView) (s cases.
 }
 
 // submit opens a draft once the staff have signed its requests and a witness has confirmed its sheets and duties.
-func (r counter) submit(v casework.View) error {
+func (r counter) submit(v casecounter.View) error {
 	a := cases.Application{Plan: v.ID, Staff: r.staff()}
 	places := map[string][]place{} // by the application's list
 	var witnessed []signing.Field
@@ -175,12 +175,12 @@ func (r counter) submit(v casework.View) error {
 }
 
 // statement returns a statement about a case.
-func statement(kind string, v casework.View, fields ...signing.Field) signing.Statement {
+func statement(kind string, v casecounter.View, fields ...signing.Field) signing.Statement {
 	head := []signing.Field{{Name: "sheet-case", Value: v.Title + " " + string(v.Case.Case)}}
 	return signing.Statement{Kind: kind, Fields: append(head, fields...)}
 }
 
-func (r counter) witnessFields(p casework.PersonView, s cases.SignedSheet) []signing.Field {
+func (r counter) witnessFields(p casecounter.PersonView, s cases.SignedSheet) []signing.Field {
 	if len(s.Agreed) == 0 && len(p.Duties) == 0 {
 		return nil
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/casework"
+	"xinqiao/exchange/internal/casework/counter"
 	"xinqiao/exchange/internal/console/web"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/internal/supply/match"
@@ -23,7 +23,7 @@ const listPath = "/console/matches"
 
 // Backend is a counter that can also match rolls.
 type Backend interface {
-	Desk(ctx context.Context, clerk exchange.Operator, l lang.Language) (casework.Desk, error)
+	Desk(ctx context.Context, clerk exchange.Operator, l lang.Language) (counter.Desk, error)
 	Matches() *match.Service
 	// Translate words an error about a file.
 	Translate(error) lang.Text
@@ -57,7 +57,7 @@ func Area(d Deps) *web.Area {
 type clerk struct {
 	*web.Request
 	id      exchange.Operator
-	desk    casework.Desk
+	desk    counter.Desk
 	words   rule.Vocabulary
 	backend Backend
 	service *match.Service
@@ -110,7 +110,7 @@ func (r clerk) isOfficerOf(m matches.Match) bool {
 }
 
 // rules returns those that open the wanted items to the clerk.
-func (r clerk) rules(wanted func(exchange.CatalogueItem) bool) ([]casework.DutyRule, error) {
+func (r clerk) rules(wanted func(exchange.CatalogueItem) bool) ([]counter.DutyRule, error) {
 	var items []exchange.CatalogueItem
 	for _, item := range r.words.Items {
 		if wanted(item) {

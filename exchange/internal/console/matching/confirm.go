@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/casework"
+	"xinqiao/exchange/internal/casework/counter"
 	"xinqiao/exchange/internal/console/web"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/matches"
@@ -39,7 +39,7 @@ func (r clerk) lookups(m ownMatch) (list []lookup, _ error) {
 	return list, err
 }
 
-func (r clerk) bindLookup(d casework.DutyRule) lookup {
+func (r clerk) bindLookup(d counter.DutyRule) lookup {
 	l := lookup{Rule: d.Rule.ID, Title: r.title(d.Item), form: matches.ConfirmForm{Item: d.Item.Item}}
 	prefix := l.Rule + "-"
 	unused := r.Form.Get("rule") != l.Rule
@@ -70,7 +70,7 @@ func (r clerk) bindLookup(d casework.DutyRule) lookup {
 }
 
 // viewsOf lists what a rule permits, except files, which no cell holds, and comparisons, which need a value.
-func viewsOf(d casework.DutyRule) (views []exchange.View) {
+func viewsOf(d counter.DutyRule) (views []exchange.View) {
 	for _, f := range d.Item.Fields {
 		if f.Type != "file" && f.Type != "image" {
 			views = append(views, d.Rule.Fields[f.Name]...)

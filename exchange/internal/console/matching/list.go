@@ -4,12 +4,12 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/casework"
+	"xinqiao/exchange/internal/casework/counter"
 	"xinqiao/exchange/internal/console/web"
 )
 
 type listView struct {
-	Rules   []casework.DutyRule
+	Rules   []counter.DutyRule
 	Matches []ownMatch
 	web.Pager
 }

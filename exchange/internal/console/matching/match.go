@@ -7,7 +7,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/casework"
+	"xinqiao/exchange/internal/casework/counter"
 	"xinqiao/exchange/internal/console/web"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/lang"
@@ -79,7 +79,7 @@ func (r clerk) show(m ownMatch) (err error) {
 // exceedsRules reports whether the holder would deny the roll for its size, so that nobody signs in vain.
 func (r clerk) exceedsRules(m ownMatch) (bool, error) {
 	rules, err := r.desk.DutyRules(r.Context(), []exchange.CatalogueItem{r.item(m.Form.Holder, m.Form.Item)})
-	fits := func(d casework.DutyRule) bool { return m.People <= int(d.Rule.Limits.Batch) }
+	fits := func(d counter.DutyRule) bool { return m.People <= int(d.Rule.Limits.Batch) }
 	return len(rules) > 0 && !slices.ContainsFunc(rules, fits), err
 }
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/casework"
+	"xinqiao/exchange/internal/casework/counter"
 	"xinqiao/exchange/internal/console/web"
 	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/matches"
@@ -20,7 +20,7 @@ const (
 )
 
 type uploadView struct {
-	casework.DutyRule
+	counter.DutyRule
 	Fields, Layout []web.Field
 }
 
@@ -32,7 +32,7 @@ func (r clerk) upload() error {
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(rules, func(d casework.DutyRule) bool { return d.Rule.ID == r.PathValue("rule") })
+	i := slices.IndexFunc(rules, func(d counter.DutyRule) bool { return d.Rule.ID == r.PathValue("rule") })
 	if i < 0 {
 		return web.NotFound()
 	}
@@ -69,7 +69,7 @@ func (r clerk) bindLines(key string) (lines []string) {
 	return lines
 }
 
-func (r clerk) bindForm(d casework.DutyRule, supervisors []authority.Ticket) matches.Form {
+func (r clerk) bindForm(d counter.DutyRule, supervisors []authority.Ticket) matches.Form {
 	choose := func(key string, options []web.Option) string {
 		if len(options) != 1 {
 			options = append(r.Blank("counter.choose"), options...)

@@ -8,6 +8,7 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/broker"
 	"xinqiao/exchange/internal/casework"
+	casecounter "xinqiao/exchange/internal/casework/counter"
 	"xinqiao/exchange/internal/casework/definition"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/core/grounds"
@@ -24,7 +25,7 @@ import (
 type Casework struct {
 	Part
 	Cases   *casework.Service
-	Counter *casework.Counter
+	Counter *casecounter.Counter
 }
 
 // NewCasework wires the casework domain.
@@ -47,7 +48,7 @@ func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(
 	b.Consents.Custody = service
 	b.Consents.HasStep = matters.HasStep
 	certificates := newCertificates(b, privacy, service)
-	desks := casework.NewCounter(casework.CounterConfig{Service: service, Party: p, Answered: exchanges.Answered,
+	desks := casecounter.New(casecounter.Config{Service: service, Party: p, Answered: exchanges.Answered,
 		Audit: b.Views.Record, Duties: counterDuties})
 	return Casework{Cases: service, Counter: desks, Part: Part{
 		Owners:  []lifecycle.Owner{service.Owner()},
@@ -101,7 +102,7 @@ func snapshotWithUses(
 
 // counter gives the console the backends of the API.
 type counter struct {
-	*casework.Counter
+	*casecounter.Counter
 	*definition.Registry
 	files        server.Files
 	matches      *match.Service

@@ -121,7 +121,7 @@ func doors() map[string][]string {
 			"ledger/bench"}, // jitter, samples, and what to prove; no secret is drawn from it
 		"testing": {"crypto/canon/golden", "crypto/keyring/sdftest", "exchange/internal/scenario/nodetest",
 			"exchange/testkit/wait", "exchange/internal/scenario/e2etest", "exchange/internal/scenario/heirtest",
-			"exchange/internal/supply/source/internal/sourcetest"},
+			"exchange/internal/supply/source/internal/sourcetest", "exchange/internal/casework/casefile/casefiletest"},
 		"os": {"cmd/...", "exchange/program", "exchange/internal/command/...", "crypto/canon/golden", "crypto/internal/sdf/...", "crypto/keyring/...", "exchange/internal/demo",
 			"exchange/internal/core/governance", "exchange/internal/node/...", "exchange/internal/scenario/nodetest", "exchange/internal/supply/source/...",
 			"exchange/internal/core/event/webhook", "exchange/internal/oversight/offline/...",

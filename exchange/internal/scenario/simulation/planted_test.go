@@ -56,12 +56,12 @@ func plantedFaults() []plantedFault {
 		{"doctor omits holds", local,
 			"internal/node/maintain/doctor.go", "d.restoreHolds(ctx)", "if !PLANTED { d.restoreHolds(ctx) }"},
 		{"the lead does not check a withdrawal", revoked,
-			"internal/casework/joint_withdrawal.go", "case f == nil && (delivered",
+			"internal/casework/joint/withdrawal.go", "case f == nil && (delivered",
 			"case PLANTED || f == nil && (delivered"},
 		{"a later change revives a response", revoked,
 			"internal/broker/delivered_since.go", "if newest <= index {", "if PLANTED || newest <= index {"},
 		{"the lead approves without asking", revoked,
-			"internal/casework/approval.go", "return cmp.Or(errs...)",
+			"internal/casework/joint/approval.go", "return cmp.Or(errs...)",
 			"if PLANTED { return nil }; return cmp.Or(errs...)"},
 	}
 }
