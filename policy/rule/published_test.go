@@ -50,7 +50,7 @@ func TestRulesWithinCatalogue(t *testing.T) {
 // everybody's decisions, and a new text must still name only what there is.
 func TestPublishedTextOutlivesCatalogues(t *testing.T) {
 	t.Parallel()
-	src, err := os.ReadFile(filepath.Join("..", "..", "exchange", "demo", "rules", rule.BaselineFile))
+	src, err := os.ReadFile(filepath.Join(demoRules, rule.BaselineFile))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -63,7 +63,7 @@ func vocabulary() rule.Vocabulary {
 	return v
 }
 
-var demoRules = filepath.Join("..", "..", "exchange", "demo", "rules")
+var demoRules = filepath.Join("..", "..", "exchange", "internal", "demo", "rules")
 
 func readFile(t testing.TB, parts ...string) []byte {
 	t.Helper()
