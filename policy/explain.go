@@ -1,10 +1,19 @@
 package policy
 
 import (
+	"embed"
+
 	"xinqiao/exchange"
 	"xinqiao/exchange/lang"
 	"xinqiao/policy/profile"
 )
+
+// The meaning and the remedy of each denial code. They are only displayed, never signed or compared.
+//
+//go:embed i18n
+var i18n embed.FS
+
+var messages = lang.Load(i18n)
 
 // The languages of Explain.
 const (
@@ -17,7 +26,7 @@ const (
 // of denial yields empty strings. The texts never say whether a person is on
 // record.
 func Explain(law profile.Profile, code exchange.Code, language string) (text, article, remedy string) {
-	in := func(zh, en string) string { return lang.Text{ZH: zh, EN: en}.In(lang.Of(language)) }
-	e, cited := explanations[code], law.Denials[string(code)]
-	return in(e.meaningZH, e.meaningEN), in(cited.ZH, cited.EN), in(e.remedyZH, e.remedyEN)
+	l, key := lang.Of(language), string(code)
+	cited := lang.Text(law.Denials[key])
+	return messages.Lookup(key).In(l), cited.In(l), messages.Lookup(key + ".remedy").In(l)
 }

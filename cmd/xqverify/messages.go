@@ -2,46 +2,53 @@ package main
 
 import (
 	"cmp"
+	"embed"
+	"flag"
+	"fmt"
+	"io"
 	"strings"
 
-	"xinqiao/ledger/verify"
+	"xinqiao/exchange/lang"
 )
 
-const notEvidence = "not a zip file with evidence, a certificate, a statement or a fork file"
+//go:embed i18n
+var i18n embed.FS
+
+var messages = lang.Load(i18n)
+
+const (
+	synopsis    = "FILE --trust TRUST [-o text|json] [--lang zh|en] [--full-numbers] [--stamp STAMP --stamp-root ROOT]"
+	notEvidence = "not a zip file with evidence, a certificate, a statement or a fork file"
+)
 
 // text returns a message in the chosen language.
-func (c call) text(english string) string {
-	if c.chinese {
-		return cmp.Or(chineseMessages()[english], english)
-	}
-	return english
+func (c call) text(english string, args ...any) string {
+	return messages.Format(c.language, english, args...)
 }
 
 // cause returns an error's text, with the usual causes in the chosen language.
 func (c call) cause(err error) string {
 	parts := strings.Split(err.Error(), ": ")
 	for i, part := range parts {
-		parts[i] = c.text(part)
+		parts[i] = cmp.Or(messages.Lookup(part).In(c.language), part)
 	}
 	return strings.Join(parts, ": ")
 }
 
-func chineseMessages() map[string]string {
-	return map[string]string{
-		"%s: %v\nusage: %s %s\n":                          "%s: %v\n用法：%s %s\n",
-		"%s: read the trust file: %s\n":                   "%s: 读取信任文件：%s\n",
-		"%s: write the result: %v\n":                      "%s: 写出结果：%v\n",
-		"want one evidence file, got %d":                  "需要一个证据文件，但给出了 %d 个",
-		"--trust is required":                             "必须指定 --trust",
-		"-o %q: want text or json":                        "-o %q：应为 text 或 json",
-		"--stamp and --stamp-root must be given together": "--stamp 和 --stamp-root 必须同时指定",
-		"read the stamp file":                             "读取时间戳文件",
-		"read the time-stamping authority's root":         "读取时间戳机构的根证书",
-		"not a certificate file":                          "不是证书文件",
-		"the file is larger than 4 MiB":                   "文件超过 4 MiB",
-		"no such file or directory":                       "文件或目录不存在",
-		"permission denied":                               "没有权限",
-		notEvidence:                                       "既不是 zip 格式的证据文件，也不是证明或分叉文件",
-		verify.ProgressFormat:                             "已验证 %d 条，共 %d 条，还需 %s\n",
+func (c call) printHelp(w io.Writer, flags *flag.FlagSet) {
+	fmt.Fprint(w, c.text("usage: %s %s\n\nVerify an evidence file, a department's response certificate,\n"+
+		"or a person's statement or certificate, offline.\n"+
+		"Exit codes: 0 proven, 2 invalid usage or unreadable file, 3 not proven,\n"+
+		"or the time-stamp is invalid or cannot be checked.\n\n", flags.Name(), synopsis))
+	flags.VisitAll(func(f *flag.Flag) { f.Usage = c.text(f.Usage) })
+	flags.SetOutput(w)
+	flags.PrintDefaults()
+}
+
+// messageLanguage returns English, unless the user has chosen Chinese.
+func messageLanguage(choice string) lang.Language {
+	if choice == "zh" {
+		return lang.ZH
 	}
+	return lang.EN
 }

@@ -14,6 +14,7 @@ import (
 	"unicode/utf16"
 	"unicode/utf8"
 
+	"xinqiao/exchange/lang"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger/buildinfo"
 	"xinqiao/ledger/verify"
@@ -32,7 +33,7 @@ type call struct {
 	stamp                     string
 	stampRoots                []string
 	version, fullNumbers      bool
-	chinese                   bool // zh was chosen: without a choice, only the report is in Chinese
+	language                  lang.Language // of the messages: without a choice, only the report is in Chinese
 }
 
 // run is the program; main only hands it the process's streams and the language of the environment, or "".
@@ -42,7 +43,7 @@ func run(name string, args []string, language string, stdout, stderr io.Writer) 
 		return exitUsage
 	}
 	if err != nil {
-		fmt.Fprintf(stderr, c.text("%s: %v\nusage: %s %s\n"), name, err, name, synopsis)
+		fmt.Fprint(stderr, c.text("%s: %v\nusage: %s %s\n", name, err, name, synopsis))
 		return exitUsage
 	}
 	if c.version {
@@ -57,7 +58,7 @@ func run(name string, args []string, language string, stdout, stderr io.Writer) 
 	defer file.Close()
 	trustFile, err := os.ReadFile(c.trust)
 	if err != nil {
-		fmt.Fprintf(stderr, c.text("%s: read the trust file: %s\n"), name, c.cause(err))
+		fmt.Fprint(stderr, c.text("%s: read the trust file: %s\n", name, c.cause(err)))
 		return exitUsage
 	}
 	stamp, roots, err := readStamp(c)
@@ -76,7 +77,7 @@ func run(name string, args []string, language string, stdout, stderr io.Writer) 
 		report.Timestamp = report.Date(stamp, roots, time.Now())
 	}
 	if printErr := show(c, report, stdout); printErr != nil {
-		fmt.Fprintf(stderr, c.text("%s: write the result: %v\n"), name, printErr)
+		fmt.Fprint(stderr, c.text("%s: write the result: %v\n", name, printErr))
 		return exitUsage
 	}
 	if err != nil || c.stamp != "" && !report.Timestamp.Valid() {
@@ -87,7 +88,7 @@ func run(name string, args []string, language string, stdout, stderr io.Writer) 
 
 // parse reads the command line; flags may stand on either side of FILE.
 func parse(name string, args []string, language string, stderr io.Writer) (call, error) {
-	c := call{chinese: language == "zh"}
+	c := call{language: messageLanguage(language)}
 	f := flag.NewFlagSet(name, flag.ContinueOnError)
 	f.SetOutput(io.Discard) // run reports errors
 	f.StringVar(&c.trust, "trust", "", "trust file, obtained from the sharing authority")
@@ -113,7 +114,7 @@ func parse(name string, args []string, language string, stderr io.Writer) (call,
 	f.Visit(func(given *flag.Flag) {
 		if given.Name == "lang" {
 			language = c.lang
-			c.chinese = language == "zh"
+			c.language = messageLanguage(language)
 		}
 	})
 	if language == "en" {
@@ -121,18 +122,18 @@ func parse(name string, args []string, language string, stderr io.Writer) (call,
 	}
 	switch {
 	case helpRequested:
-		printHelp(stderr, f, c.chinese)
+		c.printHelp(stderr, f)
 		return c, flag.ErrHelp
 	case c.version:
 		return c, nil
 	case len(files) != 1:
-		return c, fmt.Errorf(c.text("want one evidence file, got %d"), len(files))
+		return c, errors.New(c.text("want one evidence file, got %d", len(files)))
 	case c.trust == "":
 		return c, errors.New(c.text("--trust is required"))
 	case (c.stamp == "") != (len(c.stampRoots) == 0):
 		return c, errors.New(c.text("--stamp and --stamp-root must be given together"))
 	case c.output != "text" && c.output != "json":
-		return c, fmt.Errorf(c.text("-o %q: want text or json"), c.output)
+		return c, errors.New(c.text("-o %q: want text or json", c.output))
 	case c.lang != "zh" && c.lang != "en":
 		return c, fmt.Errorf("--lang %q: want zh or en", c.lang)
 	}

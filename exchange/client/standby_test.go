@@ -71,11 +71,8 @@ func dialPair(first, second *host) *client.Client {
 
 func TestStandbyRefusalMovesTheClient(t *testing.T) {
 	t.Parallel()
-	refuse, err := server.Refuse(&exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeStandby},
+	refuse := server.Refuse(&exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeStandby},
 		slog.New(slog.DiscardHandler))
-	if err != nil {
-		t.Fatal(err)
-	}
 	first := newHost(t, refuse.ServeHTTP)
 	second := newHost(t, handler(t, &broker{answer: allowed, errs: []error{busy}}).ServeHTTP)
 	c := client.New(first.server.URL, first.roots(), token).WithStandby(second.server.URL)

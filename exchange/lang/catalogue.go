@@ -6,57 +6,136 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"path"
 	"slices"
+	"strings"
+	"sync"
 )
 
-// Catalogue maps message keys to texts.
-type Catalogue map[string]Text
+// A Catalogue holds a program's messages by key. The zero value has none.
+type Catalogue struct {
+	read func() (map[string]Text, error)
+}
 
-// Load reads zh-CN.json and en.json in dir, each a JSON object of keys and texts.
-// It fails if a key lacks a text in either language.
-func Load(fsys fs.FS, dir string) (Catalogue, error) {
+// Load returns the catalogue of every zh-CN.json in some embedded files. Such a file maps keys to Chinese texts. The
+// English text is the key itself, unless there is an en.json beside it, which must then have the same keys.
+//
+// The files are read on first use, so a package variable does not slow the program's start. Invalid files are a fault
+// of the build: All reports them to tests, and the other methods panic.
+func Load(files ...fs.FS) Catalogue {
+	return Catalogue{sync.OnceValues(func() (map[string]Text, error) {
+		all := map[string]Text{}
+		for _, fsys := range files {
+			err := fs.WalkDir(fsys, ".", func(name string, entry fs.DirEntry, err error) error {
+				if err != nil || entry.Name() != "zh-CN.json" {
+					return err
+				}
+				return addDirectory(all, fsys, path.Dir(name))
+			})
+			if err != nil {
+				return nil, fmt.Errorf("load message catalogue: %w", err)
+			}
+		}
+		return all, nil
+	})}
+}
+
+func addDirectory(all map[string]Text, fsys fs.FS, dir string) error {
 	zh, err := readMessages(fsys, dir, ZH)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	en, err := readMessages(fsys, dir, EN)
-	if err != nil {
-		return nil, err
+	keysAreEnglish := errors.Is(err, fs.ErrNotExist)
+	if err != nil && !keysAreEnglish {
+		return err
 	}
-	return combine(zh, en)
-}
-
-// LoadTranslations reads zh-CN.json in dir, for programs whose keys are the English texts themselves.
-func LoadTranslations(fsys fs.FS, dir string) (Catalogue, error) {
-	zh, err := readMessages(fsys, dir, ZH)
-	if err != nil {
-		return nil, err
-	}
-	c := make(Catalogue, len(zh))
-	for key, text := range zh {
-		if key == "" || text == "" {
-			return nil, fmt.Errorf("load message catalogue: key %q has no text in %s", key, ZH)
+	for key := range en {
+		if zh[key] == "" {
+			return fmt.Errorf("%s: key %q has no text in %s", dir, key, ZH)
 		}
-		c[key] = Text{ZH: text, EN: key}
 	}
-	return c, nil
+	for key, chinese := range zh {
+		text := Text{ZH: chinese, EN: en[key]}
+		if keysAreEnglish {
+			text.EN = key
+		}
+		for _, l := range []Language{ZH, EN} {
+			if text.In(l) == "" {
+				return fmt.Errorf("%s: key %q has no text in %s", dir, key, l)
+			}
+		}
+		if _, taken := all[key]; taken {
+			return fmt.Errorf("%s: key %q is defined twice", dir, key)
+		}
+		all[key] = text
+	}
+	return nil
 }
 
-// Format formats a message of fmt.Errorf, in Chinese if the catalogue has its format. It passes the arguments that are
-// errors through translate.
-func (c Catalogue) Format(format string, args []any, translate func(error) string) string {
+func readMessages(fsys fs.FS, dir string, l Language) (map[string]string, error) {
+	name := path.Join(dir, string(l)+".json")
+	data, err := fs.ReadFile(fsys, name)
+	if err != nil {
+		return nil, err
+	}
+	messages := map[string]string{}
+	if err := json.Unmarshal(data, &messages); err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return messages, nil
+}
+
+// All returns every message, or what is wrong with the files. The caller must not change the map.
+func (c Catalogue) All() (map[string]Text, error) {
+	if c.read == nil {
+		return nil, nil
+	}
+	return c.read()
+}
+
+// Lookup returns a message as it is written, or the zero Text for an unknown key.
+func (c Catalogue) Lookup(key string) Text {
+	all, err := c.All()
+	if err != nil {
+		panic(err)
+	}
+	return all[key]
+}
+
+// Has reports whether the catalogue has a key.
+func (c Catalogue) Has(key string) bool { return c.Lookup(key) != Text{} }
+
+// Format returns a message in l, with the arguments in its verbs, which are those of fmt.Errorf. An unknown key is
+// its own text. A message without verbs ignores its arguments, and one without arguments keeps its verbs.
+func (c Catalogue) Format(l Language, key string, args ...any) string {
+	format := cmp.Or(c.Lookup(key).In(l), key)
+	if len(args) == 0 || !strings.Contains(format, "%") {
+		return strings.ReplaceAll(format, "%%", "%")
+	}
 	args = slices.Clone(args)
 	for i, arg := range args {
-		switch arg := arg.(type) {
-		case error:
-			args[i] = errors.New(translate(arg))
-		case float64:
-			args[i] = jsonNumber(arg)
+		if n, ok := arg.(float64); ok {
+			args[i] = jsonNumber(n)
 		}
 	}
-	return fmt.Errorf(cmp.Or(c[format].ZH, format), args...).Error()
+	return fmt.Errorf(format, args...).Error()
+}
+
+// Text returns Format's result in both languages.
+func (c Catalogue) Text(key string, args ...any) Text {
+	return Text{ZH: c.Format(ZH, key, args...), EN: c.Format(EN, key, args...)}
+}
+
+// TranslateErrors returns a copy of a message's arguments in which each error has the text that translate gives it.
+func TranslateErrors(args []any, translate func(error) string) []any {
+	args = slices.Clone(args)
+	for i, arg := range args {
+		if err, ok := arg.(error); ok {
+			args[i] = errors.New(translate(err))
+		}
+	}
+	return args
 }
 
 // jsonNumber is an argument that may have been an integer before a node sent it.
@@ -68,29 +147,4 @@ func (n jsonNumber) Format(w fmt.State, verb rune) {
 		value = int64(n)
 	}
 	fmt.Fprintf(w, fmt.FormatString(w, verb), value)
-}
-
-func readMessages(fsys fs.FS, dir string, l Language) (messages map[string]string, err error) {
-	name := path.Join(dir, string(l)+".json")
-	data, err := fs.ReadFile(fsys, name)
-	if err == nil {
-		err = json.Unmarshal(data, &messages)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("load message catalogue %s: %w", name, err)
-	}
-	return messages, nil
-}
-
-func combine(zh, en map[string]string) (Catalogue, error) {
-	c := make(Catalogue, len(zh))
-	for _, key := range slices.Concat(slices.Sorted(maps.Keys(zh)), slices.Sorted(maps.Keys(en))) {
-		c[key] = Text{ZH: zh[key], EN: en[key]}
-		for _, l := range []Language{ZH, EN} {
-			if c[key].In(l) == "" {
-				return nil, fmt.Errorf("load message catalogue: key %q has no text in %s", key, l)
-			}
-		}
-	}
-	return c, nil
 }

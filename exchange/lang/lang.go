@@ -1,4 +1,5 @@
-// Package lang selects between Chinese and English and holds texts in both.
+// Package lang selects between Chinese and English, and holds texts in both: a [Catalogue] for the program's messages,
+// and a [Text] for the label of a piece of data.
 package lang
 
 import (
@@ -30,6 +31,14 @@ func Of(tag string) Language {
 	return l
 }
 
+// Other returns the language that a page's switch leads to.
+func (l Language) Other() Language {
+	if l == EN {
+		return ZH
+	}
+	return EN
+}
+
 // Negotiate returns the language preferred by the values of an Accept-Language header (RFC 9110, 12.5.4).
 // Chinese is the default, wins a tie and stands for "*". Ranges with a malformed weight are ignored.
 func Negotiate(header ...string) Language {
@@ -59,7 +68,7 @@ func weight(params string) float64 {
 	return 0
 }
 
-// Text is one text in both languages.
+// Text is one text in both languages, such as the name of a department, a field or a state.
 type Text struct{ ZH, EN string }
 
 // In returns the text in l.

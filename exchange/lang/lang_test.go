@@ -1,6 +1,7 @@
 package lang
 
 import (
+	"errors"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -43,26 +44,38 @@ func catalogueFiles(zh, en string) fstest.MapFS {
 	return fstest.MapFS{"i18n/zh-CN.json": {Data: []byte(zh)}, "i18n/en.json": {Data: []byte(en)}}
 }
 
-func TestLoad(t *testing.T) {
-	files := catalogueFiles(`{"yes": "是"}`, `{"yes": "Yes"}`)
-	if c, err := Load(files, "i18n"); err != nil || c["yes"].In(EN) != "Yes" || c["yes"].In("") != "是" {
-		t.Errorf("Load = %v, %v", c, err)
-	}
-	if c, err := LoadTranslations(files, "i18n"); err != nil || c["yes"] != (Text{ZH: "是", EN: "yes"}) {
-		t.Errorf("LoadTranslations = %v, %v", c, err)
-	}
-}
-
 func TestLoadRejectsIncompleteCatalogues(t *testing.T) {
 	for want, files := range map[string]fstest.MapFS{
 		`"a" has no text in en`:    catalogueFiles(`{"a": "甲"}`, `{}`),
 		`"b" has no text in zh-CN`: catalogueFiles(`{}`, `{"b": "B"}`),
 		`"c" has no text in zh-CN`: catalogueFiles(`{"c": ""}`, `{"c": "C"}`),
 		"i18n/en.json":             catalogueFiles(`{}`, `[`),
-		"i18n/zh-CN.json":          {},
+		"i18n/zh-CN.json":          catalogueFiles(`[`, `{}`),
+		`"d" is defined twice`: {"a/zh-CN.json": {Data: []byte(`{"d": "丁"}`)},
+			"b/zh-CN.json": {Data: []byte(`{"d": "丁"}`)}},
 	} {
-		if _, err := Load(files, "i18n"); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Load(files).All(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}
+
+func TestFormat(t *testing.T) {
+	c := Load(catalogueFiles(`{"count": "%[2]s：%[1]d", "yes": "是"}`, `{"count": "%d of %s", "yes": "Yes"}`),
+		fstest.MapFS{"zh-CN.json": {Data: []byte(`{"open: %w": "打开：%w"}`)}})
+	cause := TranslateErrors([]any{errors.New("yes")}, func(err error) string { return c.Format(ZH, err.Error()) })
+	for want, got := range map[Text]Text{
+		{"a：2", "2 of a"}:           c.Text("count", 2, "a"),
+		{"b：3", "3 of b"}:           c.Text("count", 3.0, "b"), // as it arrives in JSON
+		{"%[2]s：%[1]d", "%d of %s"}: c.Text("count"),
+		{"是", "Yes"}:                c.Text("yes", "unused"),
+		{"打开：是", "open: 是"}:         c.Text("open: %w", cause...),
+		{"unknown 1", "unknown 1"}:  c.Text("unknown %d", 1),
+		{"100%", "100%"}:            Catalogue{}.Text("100%%"),
+		{}:                          c.Lookup("unknown"),
+	} {
+		if got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

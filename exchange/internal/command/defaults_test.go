@@ -164,9 +164,7 @@ func TestItemNameErrorsNameTheCause(t *testing.T) {
 func TestDeadlinesAreTranslated(t *testing.T) {
 	t.Parallel()
 	root := newRoot()
-	if err := cli.LocaleOf(root).Default("zh"); err != nil {
-		t.Fatal(err)
-	}
+	cli.LocaleOf(root).Default("zh")
 	if got := render.WithLate(root, "2027-01-04", 2); got != "2027-01-04，已逾期 2 个工作日" {
 		t.Error(got)
 	}

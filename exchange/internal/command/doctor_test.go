@@ -13,15 +13,13 @@ import (
 	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
-// TestDoctorWords: there are words for every reason, in both languages, and a reason is
-// listed once.
-func TestDoctorWords(t *testing.T) {
+func TestDoctorExplainsEveryReasonOnce(t *testing.T) {
 	t.Parallel()
 	seen := map[maintain.Reason]bool{}
 	for _, r := range maintain.Reasons() {
-		a, ok := diagnosis.For(r)
-		if !ok || a.Why == "" || a.Do == "" || a.WhyEN == "" || a.DoEN == "" || seen[r] {
-			t.Errorf("%s: %+v, listed before: %v", r, a, seen[r])
+		why, do := diagnosis.Of(maintain.Finding{Reason: r})
+		if why.EN == "" || do.EN == "" || seen[r] {
+			t.Errorf("%s: %q, %q, listed before: %v", r, why, do, seen[r])
 		}
 		seen[r] = true
 	}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -58,7 +59,7 @@ func TestHintsNeedNoCheckout(t *testing.T) {
 			return fs.SkipDir
 		}
 		source := strings.HasSuffix(file, ".go") && !strings.HasSuffix(file, "_test.go")
-		if !source && d.Name() != "zh-CN.json" && d.Name() != "openapi.yaml" {
+		if !source && !slices.Contains([]string{"zh-CN.json", "en.json", "openapi.yaml"}, d.Name()) {
 			return nil
 		}
 		text, err := os.ReadFile(file)

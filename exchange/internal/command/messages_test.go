@@ -6,9 +6,7 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
-	"io/fs"
-	"maps"
-	"path"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -63,58 +61,21 @@ func TestMessagesAreTranslated(t *testing.T) {
 	for _, kind := range []exchange.SubjectKind{exchange.Person, exchange.Organisation} {
 		m.required["the cell is not a valid "+string(kind)+" identifier"] = "exchange/internal/core/normalize"
 	}
-	catalogues := readCatalogues(t)
+	all, err := messages.All()
+	if err != nil {
+		t.Fatalf("%v (a key that several packages use belongs in %s)", err, sharedCatalogue)
+	}
 	for key, where := range m.required {
-		if catalogues[key] == "" && hasWords(key) {
+		if !messages.Has(key) && hasWords(key) {
 			t.Errorf("%s: no zh-CN.json has %q", where, key)
 		}
 	}
-	for key, dir := range catalogues {
-		if m.required[key] == "" && !m.exists(key, dir) {
-			t.Errorf("%s/zh-CN.json: nothing uses %q", dir, key)
+	shared := lang.Load(os.DirFS(sharedCatalogue), source.Translations())
+	for key := range all {
+		if m.required[key] == "" && !m.exists(key, shared.Has(key)) {
+			t.Errorf("a zh-CN.json has %q, which nothing uses", key)
 		}
 	}
-}
-
-// readCatalogues returns the directory of each key's catalogue. It fails on repeated keys and mismatched verbs.
-func readCatalogues(t *testing.T) map[string]string {
-	dirs := map[string]string{}
-	readCatalogue(t, source.Translations(), dirs)
-	readCatalogue(t, translations, dirs)
-	return dirs
-}
-
-func readCatalogue(t *testing.T, translations fs.FS, dirs map[string]string) {
-	err := fs.WalkDir(translations, ".", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
-			return err
-		}
-		messages, err := lang.LoadTranslations(translations, path.Dir(name))
-		for key, text := range messages {
-			if dirs[key] != "" {
-				t.Errorf("%s: %s also has %q; move it to %s", name, dirs[key], key, sharedCatalogue)
-			}
-			if dirs[key] = path.Dir(name); !maps.Equal(verbs(key), verbs(text.ZH)) {
-				t.Errorf("%s: %q and %q have different verbs", name, key, text.ZH)
-			}
-		}
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-// verbs returns the verbs of a format by the number of their argument.
-func verbs(format string) map[int]string {
-	found, n := map[int]string{}, 0
-	for _, m := range formatVerb.FindAllStringSubmatch(strings.ReplaceAll(format, "%%", ""), -1) {
-		if n++; m[1] != "" {
-			n, _ = strconv.Atoi(m[1])
-		}
-		found[n] = m[2]
-	}
-	return found
 }
 
 // helpKeys returns the keys in the help, each with a command that has it.
@@ -156,9 +117,9 @@ type messageSet struct {
 }
 
 // exists reports whether the source has a key. A node reports a problem with its keys as "message: hint".
-func (m messageSet) exists(key, dir string) bool {
+func (m messageSet) exists(key string, shared bool) bool {
 	message, hint, _ := strings.Cut(key, ": ")
-	return m.constants[key] || dir == sharedCatalogue && m.constants[message] && m.constants[hint]
+	return m.constants[key] || shared && m.constants[message] && m.constants[hint]
 }
 
 func (m messageSet) scan(dir string) {
@@ -259,7 +220,6 @@ func (c namedStrings) value(e ast.Expr) string {
 }
 
 var (
-	formatVerb     = regexp.MustCompile(`%(?:\[(\d+)\])?([-+.*\d]*.)`)
 	untranslatable = regexp.MustCompile(`%[-+.*\d]*[a-z]|--[\w-]+|xinqiao`)
 	englishWord    = regexp.MustCompile(`[A-Za-z]{2}`)
 )

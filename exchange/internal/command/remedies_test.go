@@ -36,11 +36,11 @@ func doctorWithConfig(t *testing.T) *cobra.Command {
 // Every command in a remedy of doctor or in a renewal of status parses, with its required flags and this node's file.
 func TestDoctorCommandsWorkAsPrinted(t *testing.T) {
 	t.Parallel()
-	unpublished, _ := diagnosis.Of(maintain.Finding{Unpublished: true})
-	texts := []string{unpublished.Do, unpublished.DoEN}
+	_, unpublished := diagnosis.Of(maintain.Finding{Unpublished: true})
+	texts := []string{unpublished.ZH, unpublished.EN}
 	for _, r := range maintain.Reasons() {
-		a, _ := diagnosis.For(r)
-		texts = append(texts, a.Do, a.DoEN)
+		_, do := diagnosis.Of(maintain.Finding{Reason: r})
+		texts = append(texts, do.ZH, do.EN)
 	}
 	renewals, err := os.ReadFile("../node/expiry/inventory.go")
 	if err != nil {

@@ -15,6 +15,8 @@ import (
 	"xinqiao/exchange/internal/command/request"
 	"xinqiao/exchange/internal/command/start"
 	"xinqiao/exchange/internal/command/tools"
+	"xinqiao/exchange/internal/supply/source"
+	"xinqiao/exchange/lang"
 	"xinqiao/ledger/buildinfo"
 )
 
@@ -40,7 +42,7 @@ to the locale. Only the flag itself changes the language of a citizen's notice.`
 	root.SetVersionTemplate("xinqiao {{.Version}}\n")
 	root.SetFlagErrorFunc(cli.FlagError)
 	root.SetHelpFunc(cli.PrintHelp)
-	cli.AddLanguageFlag(root, translations)
+	cli.AddLanguageFlag(root, messages)
 	addGroup(root, "start", "Getting started:", start.Commands(newRoot))
 	addGroup(root, "request", "Requesting data (integrators):", request.Commands())
 	addGroup(root, "citizen", "Serving citizens (case officers):", citizen.Commands())
@@ -98,3 +100,5 @@ func helpful(cmd *cobra.Command) {
 //
 //go:embed i18n/zh-CN.json internal/*/zh-CN.json */zh-CN.json
 var translations embed.FS
+
+var messages = lang.Load(translations, source.Translations())

@@ -27,9 +27,7 @@ func Run(ctx context.Context, args []string) int {
 	ctx = withTestHooks(ctx)
 	root := newRoot()
 	root.SetArgs(args)
-	if err := cli.LocaleOf(root).Default(lang.FromEnvironment(os.Getenv, cli.IsTerminal(os.Stdout))); err != nil {
-		fmt.Fprintln(root.ErrOrStderr(), err)
-	}
+	cli.LocaleOf(root).Default(lang.FromEnvironment(os.Getenv, cli.IsTerminal(os.Stdout)))
 	root.InitDefaultCompletionCmd() // early, to give cobra's commands a translatable error
 	completion, _, _ := root.Find([]string{"completion"})
 	for _, shell := range completion.Commands() {

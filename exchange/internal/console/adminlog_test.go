@@ -23,7 +23,7 @@ func TestEveryActHasAName(t *testing.T) {
 		}
 		return all
 	}
-	words, unrecorded := readWords(t, "en"), read("../node/adminlog.go")
+	messages, unrecorded := readCatalogue(t), read("../node/adminlog.go")
 	routes := regexp.MustCompile(`(?:"POST |a\.Form\("|declare\[.*\]\(")(/[^"]+)",`).FindAllStringSubmatch(
 		read("*/*.go")+read("../admin/*.go"), -1)
 	if len(routes) < 80 {
@@ -31,7 +31,7 @@ func TestEveryActHasAName(t *testing.T) {
 	}
 	for _, m := range routes {
 		listed := regexp.MustCompile(`\W` + regexp.QuoteMeta(m[1]) + "[\\s`]")
-		if words["act."+m[1]] == "" && !listed.MatchString(unrecorded) {
+		if messages["act."+m[1]].EN == "" && !listed.MatchString(unrecorded) {
 			t.Errorf("add the text act.%s to i18n/adminlog", m[1])
 		}
 	}

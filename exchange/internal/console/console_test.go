@@ -1,9 +1,9 @@
 package console_test
 
 import (
-	"encoding/json"
 	"errors"
 	"html"
+	"maps"
 	"net/http"
 	"net/url"
 	"os"
@@ -19,6 +19,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/console"
+	"xinqiao/exchange/lang"
 )
 
 func TestNothingWithoutASession(t *testing.T) {
@@ -227,7 +228,7 @@ func TestLedgerSearch(t *testing.T) {
 		t.Errorf("what was not searched is not said: %s", body)
 	}
 	g.away = exchange.Unsearched{}
-	for key := range readWords(t, "en") {
+	for key := range readCatalogue(t) {
 		if kind, is := strings.CutPrefix(key, "kind."); is && kind != "all" {
 			if w := g.do(t, "GET", "/console/ledger?kind="+kind, nil); w.Code != 200 || g.query.Kind != kind {
 				t.Errorf("entries of the kind %s are shown and cannot be searched: %d", kind, w.Code)
@@ -436,50 +437,20 @@ func areaFiles(pattern string) []string {
 	return append(own, others...)
 }
 
-func readWords(t *testing.T, lang string) map[string]string {
+// readCatalogue returns the messages of all areas.
+func readCatalogue(t *testing.T) map[string]lang.Text {
 	t.Helper()
-	names := areaFiles("i18n/*/" + lang + ".json")
-	m := map[string]string{}
-	for _, name := range names {
-		raw, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := json.Unmarshal(raw, &m); err != nil {
-			t.Fatal(err)
-		}
+	all, err := lang.Load(os.DirFS(".")).All()
+	if err != nil {
+		t.Fatal(err)
 	}
-	return m
+	return all
 }
 
-func TestBothLanguagesSayEverything(t *testing.T) {
+func TestTemplatesHoldNoTextAndNoStrayKeys(t *testing.T) {
 	t.Parallel()
-	zh, en := readWords(t, "zh-CN"), readWords(t, "en")
-	verb := regexp.MustCompile(`%(\[\d+\])?[\d.]*([a-z])`)
-	verbs := func(text string) (list []string) { // a translation may reorder them by index
-		for _, m := range verb.FindAllStringSubmatch(text, -1) {
-			list = append(list, m[2])
-		}
-		slices.Sort(list)
-		return list
-	}
-	for key, text := range zh {
-		if other, ok := en[key]; !ok || other == "" || text == "" {
-			t.Errorf("%s is missing in one language", key)
-		} else if !slices.Equal(verbs(text), verbs(other)) {
-			t.Errorf("%s has other placeholders", key)
-		}
-	}
-	for key := range en {
-		if _, ok := zh[key]; !ok {
-			t.Errorf("%s is missing in Chinese", key)
-		}
-	}
-}
-
-func TestTemplatesHoldNoWordsAndNoStrayKeys(t *testing.T) {
-	t.Parallel()
-	zh := readWords(t, "zh-CN")
+	messages := readCatalogue(t)
+	keys := slices.Collect(maps.Keys(messages))
 	names := append(areaFiles("templates/*.html"), areaFiles("templates/parts/*.html")...)
 	if len(names) == 0 {
 		t.Fatal("no templates")
@@ -497,13 +468,13 @@ func TestTemplatesHoldNoWordsAndNoStrayKeys(t *testing.T) {
 			}
 		}
 		for _, m := range key.FindAllStringSubmatch(string(raw), -1) {
-			if _, ok := zh[m[1]]; !ok {
-				t.Errorf("%s uses %s, which has no words", name, m[1])
+			if _, ok := messages[m[1]]; !ok {
+				t.Errorf("%s uses %s, which has no message", name, m[1])
 			}
 		}
 		for _, m := range family.FindAllStringSubmatch(string(raw), -1) {
-			if !slices.ContainsFunc(keys(zh), func(k string) bool { return strings.HasPrefix(k, m[1]+".") }) {
-				t.Errorf("%s uses %s.*, which has no words", name, m[1])
+			if !slices.ContainsFunc(keys, func(k string) bool { return strings.HasPrefix(k, m[1]+".") }) {
+				t.Errorf("%s uses %s.*, which has no message", name, m[1])
 			}
 		}
 		// The keyboard's script is the only one, and the policy admits it by its hash.
@@ -513,18 +484,10 @@ func TestTemplatesHoldNoWordsAndNoStrayKeys(t *testing.T) {
 		}
 	}
 	for m := exchange.Never; m <= exchange.Value; m++ {
-		if zh["mode."+m.String()] == "" {
-			t.Errorf("mode %v has no word", m)
+		if messages["mode."+m.String()].ZH == "" {
+			t.Errorf("mode %v has no message", m)
 		}
 	}
-}
-
-func keys(m map[string]string) []string {
-	var out []string
-	for k := range m {
-		out = append(out, k)
-	}
-	return out
 }
 
 func TestConfigIsChecked(t *testing.T) {

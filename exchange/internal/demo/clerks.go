@@ -61,14 +61,14 @@ func (f *founder) makeOperatorKey(o host.Operator, dir string) error {
 
 // tryCounter prints how to work at the counters.
 func (s *story) tryCounter(ctx context.Context) error {
-	s.suggest("在住建窗口为 "+UnmarriedName+"（"+Unmarried().ID+"）办件：在两个标签页中打开签名页，一人登录办理，另一人见证。节点地址和密钥：",
-		"Take an application from "+UnmarriedName+" ("+Unmarried().ID+") at housing's counter. Open the signer page\n"+
-			"  in two tabs: one clerk logs in, and the other witnesses. The node and their keys:",
+	s.suggest(s.text("Take an application from %s (%s) at housing's counter. Open the signer page\n"+
+		"  in two tabs: one clerk logs in, and the other witnesses. The node and their keys:", UnmarriedName,
+		Unmarried().ID),
 		s.cluster.Site(demodata.Zhujian).URL)
 	if err := s.showKeys(ctx, demodata.Zhujian, "clerk-1", "clerk-2"); err != nil {
 		return err
 	}
-	s.suggest("服务中心的窗口还可以代群众查询：", "The service centre's counter also takes citizens' inquiries:",
+	s.suggest(s.text("The service centre's counter also takes citizens' inquiries:"),
 		s.cluster.Site(centre).URL)
 	return s.showKeys(ctx, centre, "clerk-1", "clerk-2")
 }

@@ -30,8 +30,7 @@ func (s *story) prove(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("%s 导出 #%d（准予）和 #%d（拒绝）的证据，供离线核验",
-		"%s exports evidence of #%d (allowed) and #%d (denied) for offline verification",
+	s.say("%s exports evidence of #%d (allowed) and #%d (denied) for offline verification",
 		exporter, index, s.denied.Receipt.Index)
 	if err := s.verifyFile("evidence.zip", file, ""); err != nil {
 		return err
@@ -44,8 +43,7 @@ func (s *story) prove(ctx context.Context) error {
 	if err := errors.Join(err, keys.Close()); err != nil {
 		return fmt.Errorf("forge the evidence: %w", err)
 	}
-	s.say("%s 伪造证据：把 #%d 从“准予”改为“拒绝”，用本部门密钥重签清单并重新打包",
-		"%s forges the evidence: it changes #%d from allowed to denied, re-signs the manifest and rebuilds the ZIP",
+	s.say("%s forges the evidence: it changes #%d from allowed to denied, re-signs the manifest and rebuilds the ZIP",
 		exporter, index)
 	return s.verifyFile("evidence-tampered.zip", forged, verify.ReasonInclusion)
 }
@@ -91,7 +89,7 @@ func (s *story) verifyFile(name string, file []byte, want verify.Reason) error {
 		return fmt.Errorf("verify %s: want failure reason %q, got %s", name, want, text)
 	}
 	if verdict, details, _ := strings.Cut(text, "\n"); report.Proven {
-		text = verdict + fmt.Sprintf(s.text("（另有 %d 行详情）\n", " (%d more lines)\n"), strings.Count(details, "\n"))
+		text = verdict + s.text(" (%d more lines)\n", strings.Count(details, "\n"))
 	}
 	fmt.Fprint(s.Out, indent("$ "+s.verifyCommand(name)+"\n"+text))
 	return nil
@@ -103,5 +101,5 @@ func (s *story) verifyCommand(name string) string {
 	if _, err := os.Stat(exe); err != nil {
 		exe = "xqverify"
 	}
-	return fmt.Sprintf("%s %s --trust %s%s", exe, s.path(name), s.path("trust.json"), s.text("", " --lang en"))
+	return fmt.Sprintf("%s %s --trust %s%s", exe, s.path(name), s.path("trust.json"), s.pick("", " --lang en"))
 }

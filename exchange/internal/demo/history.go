@@ -138,8 +138,7 @@ func (s *story) makeHistory(ctx context.Context) (err error) {
 		}
 		rest = rest[n:]
 	}
-	s.say("已生成过去 %d 天的虚构历史：%d 次查询，办件编号均以 SYNTHETIC 开头",
-		"%d days of synthetic history are recorded: %d requests, whose case numbers start with SYNTHETIC",
+	s.say("%d days of synthetic history are recorded: %d requests, whose case numbers start with SYNTHETIC",
 		int(s.start.Sub(s.founded).Hours()/24), h.requests.Load())
 	return nil
 }

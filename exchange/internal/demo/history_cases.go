@@ -141,8 +141,7 @@ func (s *story) wrongName(ctx context.Context) error {
 	if c.Parties[0].NameCheck.State != cases.NameDiffers {
 		return fmt.Errorf("the case with a wrong name has not stopped: %+v", c.Needs)
 	}
-	s.say("有人用%s的身份证号和另一个姓名申请公租房：姓名不符，办件暂停。她可以在群众门户看到此事",
-		"Somebody applies for housing with the number of %s and another name.\n"+
-			"The name does not match, so the case stops. She can see this in the citizen portal", WifeName)
+	s.say("Somebody applies for housing with the number of %s and another name.\n"+
+		"The name does not match, so the case stops. She can see this in the citizen portal", WifeName)
 	return nil
 }

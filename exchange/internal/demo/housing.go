@@ -55,8 +55,7 @@ func (s *story) apply(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("%s、%s申请公租房。第 1 次调用生成两人的同意书，分别有 %d 项和 %d 项",
-		"%s and %s apply for public rental housing. API call 1 returns their consent sheets (%d and %d items)",
+	s.say("%s and %s apply for public rental housing. API call 1 returns their consent sheets (%d and %d items)",
 		WifeName, HusbandName, len(draft.Parties[0].Sheet.Lines), len(draft.Parties[1].Sheet.Lines))
 	c, err := counter.SubmitCase(ctx, SignOnPaper(draft))
 	if err != nil {
@@ -73,8 +72,7 @@ func (s *story) apply(ctx context.Context) error {
 			holders[n.Holder] = true
 		}
 	}
-	s.say("两人各签名一次。第 2 次调用备齐材料，其中 %d 份由其他 %d 个部门提供。%s的材料：",
-		"Each signs once. API call 2 gets %d materials from %d other departments, and the case is ready. For %s:",
+	s.say("Each signs once. API call 2 gets %d materials from %d other departments, and the case is ready. For %s:",
 		fetched, len(holders), WifeName)
 	for _, n := range c.Needs {
 		if a := n.Answer; a != nil && n.Party == "applicant" {
@@ -101,7 +99,7 @@ func (s *story) writeJSON(name string, v any) error {
 func (s *story) gist(a *exchange.Answer) string {
 	var parts []string
 	if len(a.Rows) > 0 {
-		parts = append(parts, fmt.Sprintf(s.text("%d 条记录", "rows: %d"), len(a.Rows)))
+		parts = append(parts, s.text("rows: %d", len(a.Rows)))
 	}
 	for _, f := range a.Fields {
 		if f.View.Mode == exchange.Value {

@@ -44,9 +44,8 @@ func (s *story) snoop(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("住建经办人 %s 以法定职责为由，在一个办件中查询了 %d 人。每次查询都符合规则，但节点发出预警：%s",
-		"Housing operator %s cites a statutory duty to look up %d people in one case.\n"+
-			"The rules permit each request, but the node raises a flag: %s",
+	s.say("Housing operator %s cites a statutory duty to look up %d people in one case.\n"+
+		"The rules permit each request, but the node raises a flag: %s",
 		snooper, victims, flag.Rule)
 	return nil
 }
@@ -85,16 +84,13 @@ func (s *story) tryConsole(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.suggest("在控制台处理预警和应急访问（链接限用一次，10 分钟内有效；未信任 web-ca.pem 时浏览器会告警）：",
-		"Review the flag and the emergency in the console (one-time link, valid for 10 minutes; "+
-			"the browser warns unless it trusts web-ca.pem):",
+	s.suggest(s.text("Review the flag and the emergency in the console (one-time link, valid for 10 minutes; "+
+		"the browser warns unless it trusts web-ca.pem):"),
 		link)
-	s.suggest("登录后查看被拒绝的查询：",
-		"After logging in, view the denied request:",
+	s.suggest(s.text("After logging in, view the denied request:"),
 		fmt.Sprintf("%s/console/entries/%d", site.URL, s.denied.Receipt.Index))
-	s.suggest("签署复核结论（须两人），或以业务负责人（owner）身份查找、申请和共享数据：打开签名页，填入节点地址 "+site.URL+" ，分别使用下列密钥：",
-		"To sign a verdict (it needs two people), or to find, apply for and share data as the owner,\n"+
-			"  open the signer page, enter the node "+site.URL+" and use these keys:",
+	s.suggest(s.text("To sign a verdict (it needs two people), or to find, apply for and share data as the owner,\n"+
+		"  open the signer page, enter the node %s and use these keys:", site.URL),
 		s.signerPage())
 	if err := s.showKeys(ctx, demodata.Zhujian, "audit", "security", "owner"); err != nil {
 		return err
@@ -118,7 +114,7 @@ func (s *story) signerPage() string {
 	cache, err := filepath.Abs(filepath.Join(filepath.Dir(s.Exe), ".wasm"))
 	if _, missing := os.Stat(cache); err == nil && missing == nil {
 		return "file://" + filepath.ToSlash(filepath.Join(filepath.Dir(cache), name)) + " " +
-			s.text("（make demo 约一分钟后生成此页）", "(make demo needs about another minute to build it)")
+			s.text("(make demo needs about another minute to build it)")
 	}
 	return name + " (xinqiao manual govern/signer)"
 }

@@ -33,8 +33,9 @@ func (s *story) play(ctx context.Context, scene func(context.Context) error) err
 		return grown
 	})
 	if errors.Is(err, errStalled) {
-		return fmt.Errorf("%s\n%w", s.text("演示长时间没有进展。请关闭占用处理器或磁盘的程序后重试。技术原因：",
-			"the demo is stuck. Close programs that keep the CPU or disk busy, and run it again. The cause:"), err)
+		return fmt.Errorf("%s\n%w",
+			s.text("the demo is stuck. Close programs that keep the CPU or disk busy, and run it again. The cause:"),
+			err)
 	}
 	return err
 }

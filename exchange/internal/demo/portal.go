@@ -25,8 +25,7 @@ func (s *story) listAccesses(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("%s登录群众门户 %s ，下载“谁查过我的信息”",
-		"%s logs in to the citizen portal at %s and downloads the list of accesses to her data",
+	s.say("%s logs in to the citizen portal at %s and downloads the list of accesses to her data",
 		WifeName, s.cluster.Portal)
 	return s.verifyFile("my-accesses.zip", file, "")
 }
@@ -73,6 +72,6 @@ func (s *story) callPortal(ctx context.Context, method, path, token, body string
 
 // showPortal prints the portal's address and a number to log in with.
 func (s *story) showPortal() {
-	s.suggest("群众门户（演示登录号码 "+Wife().ID+"，她的孩子："+Child().ID+"）：",
-		"Open the citizen portal (demo login: "+Wife().ID+"; her child: "+Child().ID+"):", s.cluster.Portal)
+	s.suggest(s.text("Open the citizen portal (demo login: %s; her child: %s):", Wife().ID, Child().ID),
+		s.cluster.Portal)
 }

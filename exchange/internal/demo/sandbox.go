@@ -12,13 +12,14 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/lang"
 )
 
 // trial is something that a department's system has to cope with, and the question that
 // brings it about on each call.
 type trial struct {
 	name     string // of the question's file
-	zh, en   string
+	caption  lang.Text
 	subject  exchange.Subject
 	want     string // what comes of it: an outcome, or the code of a denial or error
 	reads    uint32 // of the consent; none is registered without
@@ -34,20 +35,28 @@ func trials(people *Population) []trial {
 		q.Views = []exchange.View{{Field: "year", Mode: exchange.Value}}
 	}
 	return []trial{
-		{"allowed", "准予", "allowed", Wife(), "allowed", ReadsPerConsent, false, asIs},
-		{"slow", "提供部门的系统响应慢", "the holder's system is slow", Elder(), "allowed", ReadsPerConsent, false, asIs},
-		{"no-value", "一项数据为空（已离异）", "a field is empty (the person is divorced)", people.divorced(), "allowed, no spouse_name", ReadsPerConsent, false, asIs},
-		{"no-record", "没有登记记录", "there is no record", Unmarried(), "no_record", ReadsPerConsent, false, asIs},
-		{"no-consent", "没有授权", "no consent is registered", Husband(), string(exchange.DenyNoAuthority), 0, false, asIs},
-		{"withdrawn", "授权已撤回", "the consent was withdrawn", Husband(), string(exchange.DenyWithdrawn), ReadsPerConsent, true, asIs},
-		{"field", "规则不开放的字段", "the rule does not permit the field", Widow(), string(exchange.DenyField), ReadsPerConsent, false,
+		{"allowed", messages.Text("allowed"),
+			Wife(), "allowed", ReadsPerConsent, false, asIs},
+		{"slow", messages.Text("the holder's system is slow"),
+			Elder(), "allowed", ReadsPerConsent, false, asIs},
+		{"no-value", messages.Text("a field is empty (the person is divorced)"),
+			people.divorced(), "allowed, no spouse_name", ReadsPerConsent, false, asIs},
+		{"no-record", messages.Text("there is no record"),
+			Unmarried(), "no_record", ReadsPerConsent, false, asIs},
+		{"no-consent", messages.Text("no consent is registered"),
+			Husband(), string(exchange.DenyNoAuthority), 0, false, asIs},
+		{"withdrawn", messages.Text("the consent was withdrawn"),
+			Husband(), string(exchange.DenyWithdrawn), ReadsPerConsent, true, asIs},
+		{"field", messages.Text("the rule does not permit the field"),
+			Widow(), string(exchange.DenyField), ReadsPerConsent, false,
 			func(q *exchange.Question) { q.Views[0].Field = "registry" }},
-		{"identity", "姓名与登记不符，需核实身份", "the name does not match the record", Widow(), string(exchange.DenyIdentity), ReadsPerConsent, false,
+		{"identity", messages.Text("the name does not match the record"),
+			Widow(), string(exchange.DenyIdentity), ReadsPerConsent, false,
 			func(q *exchange.Question) { q.SubjectName = HusbandName }},
-		{"unavailable", "提供部门的系统不可用", "the holder's system is down", Wife(), string(exchange.CodeSource), ReadsPerConsent, false,
+		{"unavailable", messages.Text("the holder's system is down"),
+			Wife(), string(exchange.CodeSource), ReadsPerConsent, false,
 			ofTaxOffice},
-		{"pending", "带 Prefer: respond-async 发送：返回 202，节点持续重试",
-			"sent with Prefer: respond-async, it returns 202 and the node keeps trying",
+		{"pending", messages.Text("sent with Prefer: respond-async, it returns 202 and the node keeps trying"),
 			Wife(), exchange.Undecided.String(), ReadsPerConsent, false, ofTaxOffice},
 	}
 }
@@ -99,7 +108,7 @@ func Sandbox(ctx context.Context, o Options) (err error) {
 		return nil
 	}
 	site := s.cluster.Site(demodata.Zhujian)
-	s.say("每个授权可查询 %d 次。按 Ctrl-C 退出。", "Each consent permits %d reads. Press Ctrl-C to stop.", ReadsPerConsent)
+	s.say("Each consent permits %d reads. Press Ctrl-C to stop.", ReadsPerConsent)
 	fmt.Fprintf(s.Out, "\n%s/docs\n%s ask %s --node %s --ca %s --token-file %s\n", site.URL, s.Exe, s.path(trials(people)[0].name+".json"),
 		site.URL, s.path("web-ca.pem"), filepath.Join(filepath.Dir(site.Config), "token"))
 	if err := s.showEndpoints(people); err != nil {
@@ -153,7 +162,7 @@ func (s *story) try(ctx context.Context, t trial) error {
 	if got != t.want {
 		return fmt.Errorf("got %s %v, want %s", got, a.Reasons, t.want)
 	}
-	s.say("%s → %s   %s", "%s → %s   %s", s.path(t.name+".json"), got, s.text(t.zh, t.en))
+	s.say("%s → %s   %s", s.path(t.name+".json"), got, t.caption.In(lang.Of(s.Lang)))
 	return nil
 }
 

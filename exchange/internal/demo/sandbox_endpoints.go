@@ -103,7 +103,7 @@ func (s *story) tryEndpoint(ctx context.Context, sample endpointSample) error {
 		text, _ := io.ReadAll(response.Body) // it only adds to the error
 		return fmt.Errorf("got %s, want %s: %s", got, sample.want, text)
 	}
-	s.say("%s → %s   端点 %s", "%s → %s   endpoint %s", s.path(sample.file), got, sample.endpoint.Name)
+	s.say("%s → %s   endpoint %s", s.path(sample.file), got, sample.endpoint.Name)
 	return nil
 }
 
@@ -114,8 +114,8 @@ func (s *story) showEndpoints(people *Population) error {
 	if err := os.WriteFile(token, []byte("Authorization: Bearer "+site.Token+"\n"), 0o600); err != nil {
 		return err
 	}
-	fmt.Fprintf(s.Out, "\n%s\n", s.text("调用端点（更换文件即可尝试其他结果；同一办件中每人可查询 10 次）：",
-		"Call the endpoints. Change the file to try another outcome. One case permits 10 calls for each person."))
+	fmt.Fprintf(s.Out, "\n%s\n",
+		s.text("Call the endpoints. Change the file to try another outcome. One case permits 10 calls for each person."))
 	for _, sample := range endpointSamples(people) {
 		if !strings.HasSuffix(sample.file, "-allowed.json") {
 			continue

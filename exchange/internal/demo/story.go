@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"embed"
 	"errors"
 	"fmt"
 	"io"
@@ -135,9 +136,14 @@ func emptyDir(dir string) error {
 	return err
 }
 
+//go:embed i18n
+var i18n embed.FS
+
+var messages = lang.Load(i18n)
+
 // say prints a line with the time since the start, in the language chosen.
-func (s *story) say(zh, en string, args ...any) {
-	first, rest, _ := strings.Cut(fmt.Sprintf(s.text(zh, en), args...)+"\n", "\n")
+func (s *story) say(english string, args ...any) {
+	first, rest, _ := strings.Cut(s.text(english, args...)+"\n", "\n")
 	fmt.Fprintf(s.Out, "[%5.1fs] %s\n%s", time.Since(s.start).Seconds(), first, indent(rest))
 }
 
@@ -160,8 +166,7 @@ func (s *story) nodesUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("%d 个部门的节点已就绪，各为独立进程；其中 %s 个为投票节点，主节点是 %s",
-		"%d department nodes are ready, each in its own process; %s are Raft voters, and the leader is %s",
+	s.say("%d department nodes are ready, each in its own process; %s are Raft voters, and the leader is %s",
 		len(all), voters, leader)
 	if lang.Of(s.Lang) == lang.EN {
 		fmt.Fprint(s.Out, indent("gongan = public security, minzheng = civil affairs, zhujian = housing,\n"+
@@ -171,7 +176,7 @@ func (s *story) nodesUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("目录共 %d 项，已签发材料 %d 份，密码引擎为 %s", "%d catalogue items, %d materials issued, crypto engine %s",
+	s.say("%d catalogue items, %d materials issued, crypto engine %s",
 		len(items), s.cluster.Issued, s.engine.Name())
 	return nil
 }
@@ -240,8 +245,7 @@ func (s *story) allow(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("住建为办件 %s 登记同意书，范围是婚姻登记的 %d 个字段（台账 #%d）",
-		"For case %s, housing registers a consent to read %d fields of a marriage record (ledger #%d)",
+	s.say("For case %s, housing registers a consent to read %d fields of a marriage record (ledger #%d)",
 		StoryCase, len(form.Views), consent.Receipt.Index)
 	s.request = requestUnder(form.Covered, consent.ID)
 	if s.allowed, err = s.ask(ctx, demodata.Zhujian, s.request, exchange.Allowed); err != nil {
@@ -254,8 +258,8 @@ func (s *story) allow(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("住建向民政查询：准予，只返回这些字段：%s。回执 #%d 已在本地验证，%d 个部门会签",
-		"Housing asks civil affairs: ALLOW, with only those fields: %s.\nReceipt #%d verified, %d departments cosigned",
+	s.say("Housing asks civil affairs: ALLOW, with only those fields: %s.\n"+
+		"Receipt #%d verified, %d departments cosigned",
 		s.gist(&s.allowed), s.allowed.Receipt.Index, cosigners)
 	return nil
 }
@@ -266,9 +270,9 @@ func (s *story) deny(ctx context.Context) (err error) {
 		return err
 	}
 	_, _, remedy := policy.Explain(profile.Profile{}, exchange.DenyNoAuthority, s.Lang)
-	s.say("住建在没有同意书和在办办件时查询：拒绝 %s（台账 #%d）", "Housing asks without a consent or an open case: DENY %s (ledger #%d)",
+	s.say("Housing asks without a consent or an open case: DENY %s (ledger #%d)",
 		codesOf(s.denied.Reasons), s.denied.Receipt.Index)
-	fmt.Fprintln(s.Out, indent(s.text("处理建议：", "Remedy: ")+remedy))
+	fmt.Fprintln(s.Out, indent(s.text("Remedy: ")+remedy))
 	return nil
 }
 
@@ -281,8 +285,13 @@ func codesOf(reasons []exchange.Reason) string {
 	return strings.Join(codes, " ")
 }
 
-// text returns zh or en, according to Options.Lang.
-func (s *story) text(zh, en string) string { return lang.Text{ZH: zh, EN: en}.In(lang.Of(s.Lang)) }
+// text returns a message in the language chosen.
+func (s *story) text(english string, args ...any) string {
+	return messages.Format(lang.Of(s.Lang), english, args...)
+}
+
+// pick chooses by language between two values that are no messages, such as the names of files.
+func (s *story) pick(zh, en string) string { return lang.Text{ZH: zh, EN: en}.In(lang.Of(s.Lang)) }
 
 // withdraw takes the consent back at another department's window than the one
 // that registered it.
@@ -299,8 +308,7 @@ func (s *story) withdraw(ctx context.Context) error {
 	if again.Receipt.Index <= info.Receipt.Index {
 		return fmt.Errorf("denial #%d precedes withdrawal #%d", again.Receipt.Index, info.Receipt.Index)
 	}
-	s.say("当事人在民政窗口撤回同意（台账 #%d）。住建再次查询：拒绝 %s（台账 #%d）",
-		"The applicant withdraws her consent at civil affairs (ledger #%d).\nHousing asks again: DENY %s (ledger #%d)",
+	s.say("The applicant withdraws her consent at civil affairs (ledger #%d).\nHousing asks again: DENY %s (ledger #%d)",
 		info.Receipt.Index, again.Reasons[0].Code, again.Receipt.Index)
 	return nil
 }

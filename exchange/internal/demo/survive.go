@@ -142,8 +142,7 @@ func (s *story) survive(ctx context.Context) error {
 	if s.after, err = s.readMetrics(ctx, demodata.Shuiwu); err != nil {
 		return err
 	}
-	s.say("在持续查询中强制终止主节点 %s（SIGKILL）。%s 在 %.1f 秒后接任，所有请求最终都成功",
-		"The leader %s is killed under load (SIGKILL). %s takes over after %.1f s, and every request completes",
+	s.say("The leader %s is killed under load (SIGKILL). %s takes over after %.1f s, and every request completes",
 		leader, next, gap.Seconds())
 	return s.compare(ctx, t.acked, acked)
 }
@@ -194,9 +193,8 @@ func (s *story) compare(ctx context.Context, receipts []exchange.Receipt, before
 			}
 		}
 	}
-	s.say("已确认的 %d 次查询（终止前 %d 次）在其余 %d 个节点上均有记录，根哈希一致：%x…（共 %d 个条目）",
-		"All %d acknowledged requests (%d before the kill) are on the %d remaining nodes,\n"+
-			"which agree on the root hash %x… (%d entries)",
+	s.say("All %d acknowledged requests (%d before the kill) are on the %d remaining nodes,\n"+
+		"which agree on the root hash %x… (%d entries)",
 		len(receipts), beforeKill, len(alive), head.Root[:6], head.Size)
 	return nil
 }
@@ -209,12 +207,12 @@ func (s *story) stayUp(ctx context.Context) error {
 	if err := s.play(ctx, func(ctx context.Context) error { return s.cluster.WaitReady(ctx, s.killed) }); err != nil {
 		return err
 	}
-	s.say("%s 已重启并就绪。接下来可以试试：", "%s has restarted and is ready. Things to try:", s.killed)
+	s.say("%s has restarted and is ready. Things to try:", s.killed)
 	if err := s.tryNext(ctx); err != nil {
 		return err
 	}
 	<-ctx.Done()
-	s.say("正在停止", "Stopping")
+	s.say("Stopping")
 	return nil
 }
 
@@ -237,34 +235,34 @@ func (s *story) tryNext(ctx context.Context) error {
 	curl := fmt.Sprintf("curl --cacert %s -H \"Authorization: Bearer $(cat %s)\"", ca, token)
 	post := curl + " -H 'Content-Type: application/json'"
 	fmt.Fprintln(s.Out)
-	s.suggest("查看刚才被拒绝的查询：", "Fetch the denied request:",
-		curl+s.text(" ", " -H 'Accept-Language: en' ")+site.URL+"/api/v1/exchanges/"+s.denied.ID)
+	s.suggest(s.text("Fetch the denied request:"),
+		curl+s.pick(" ", " -H 'Accept-Language: en' ")+site.URL+"/api/v1/exchanges/"+s.denied.ID)
 	fmt.Fprintf(s.Out, "    → %s %s #%d\n", answer.Outcome, codesOf(answer.Reasons), answer.Receipt.Index)
-	s.suggest("发起一次查询（同意书已登记）：", "Send your own request (its consent is already registered):",
+	s.suggest(s.text("Send your own request (its consent is already registered):"),
 		post+" -H 'Idempotency-Key: my-first-question' -d @"+s.path("question.json")+" "+site.URL+"/api/v1/exchanges")
-	s.suggest("发起一个办件（返回待签的同意书）：", "Start your own case (returns the consent sheets):",
+	s.suggest(s.text("Start your own case (returns the consent sheets):"),
 		post+" -d @"+s.path("plan.json")+" "+site.URL+"/api/v1/cases/plan")
 	s.showPortal()
-	s.suggest("阅读接口文档：", "Read the API reference:", site.URL+"/docs")
-	s.suggest("检索台账：", "Search the ledger:",
+	s.suggest(s.text("Read the API reference:"), site.URL+"/docs")
+	s.suggest(s.text("Search the ledger:"),
 		fmt.Sprintf("%s ledger search --outcome denied --node %s --ca %s --token-file %s", s.Exe, site.URL, ca, token))
 	if err := s.tryConsole(ctx); err != nil {
 		return err
 	}
-	s.suggest("查看指标（主节点终止前 → 终止后）：", "Read the metrics (before → after the leader was killed):",
+	s.suggest(s.text("Read the metrics (before → after the leader was killed):"),
 		fmt.Sprintf("curl -s --cacert %s %s/metrics | grep ^xinqiao_", ca, s.cluster.Site(demodata.Shuiwu).URL))
 	for _, name := range shownMetrics() {
 		fmt.Fprintf(s.Out, "    %-48s %s → %s\n", name, s.before[name], s.after[name])
 	}
-	s.suggest("离线核验证据：", "Verify the evidence offline:", s.verifyCommand("evidence.zip"))
+	s.suggest(s.text("Verify the evidence offline:"), s.verifyCommand("evidence.zip"))
 	fmt.Fprintln(s.Out,
-		s.text("数据均为虚构，密钥仅供演示。按 Ctrl-C 退出。", "All data is synthetic and all keys are disposable. Press Ctrl-C to stop."))
+		s.text("All data is synthetic and all keys are disposable. Press Ctrl-C to stop."))
 	return nil
 }
 
 // suggest prints a command or link under its caption.
-func (s *story) suggest(zh, en, command string) {
-	fmt.Fprintf(s.Out, "  %s\n    %s\n", s.text(zh, en), command)
+func (s *story) suggest(caption, command string) {
+	fmt.Fprintf(s.Out, "  %s\n    %s\n", caption, command)
 }
 
 // writeRequest writes a request as the body that the API takes.

@@ -27,9 +27,8 @@ func (s *story) byLaw(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("住建依法定职责（《公共租赁住房管理办法》第七条）向民政查询：无婚姻登记记录（台账 #%d）",
-		"Housing asks civil affairs under a statutory duty (Public Rental Housing Measures, Art. 7): "+
-			"no marriage on record (ledger #%d)",
+	s.say("Housing asks civil affairs under a statutory duty (Public Rental Housing Measures, Art. 7): "+
+		"no marriage on record (ledger #%d)",
 		a.Receipt.Index)
 	return nil
 }
@@ -55,9 +54,8 @@ func (s *story) childsRecord(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("公安经监护人同意，向卫健查询儿童的出生证明：拒绝 %s。负责人批准后：准予，%s",
-		"Public security asks health for a child's birth certificate, with the guardian's consent: DENY %s.\n"+
-			"After a supervisor approves: ALLOW, %s",
+	s.say("Public security asks health for a child's birth certificate, with the guardian's consent: DENY %s.\n"+
+		"After a supervisor approves: ALLOW, %s",
 		codesOf(alone.Reasons), s.gist(&approved))
 	return nil
 }
@@ -85,9 +83,8 @@ func (s *story) ownWord(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("民政凭同意书向住建查询房屋产权：拒绝 %s。当事人向住建确认同意后：查得无房产记录（台账 #%d）",
-		"Civil affairs asks housing for a property record, with consent: DENY %s.\n"+
-			"After the person confirms her consent to housing: no property on record (ledger #%d)",
+	s.say("Civil affairs asks housing for a property record, with consent: DENY %s.\n"+
+		"After the person confirms her consent to housing: no property on record (ledger #%d)",
 		codesOf(before.Reasons), after.Receipt.Index)
 	return nil
 }
@@ -119,7 +116,7 @@ to: 2126-01-01T00:00:00+08:00
 
 // askToShare has one department ask another for a kind of data, in the statutory way.
 func (s *story) askToShare(ctx context.Context) error {
-	s.say("住建申请共享社保记录，人社同意并开通：", "Housing applies for access to insurance records, and social security grants it:")
+	s.say("Housing applies for access to insurance records, and social security grants it:")
 	id, err := s.requestShare(ctx, demodata.Zhujian, demodata.Renshe, "wanted.yaml", "住建函〔2026〕12号",
 		fmt.Sprintf(shareRequest, demodata.Renshe, demodata.InsuranceRecord, demodata.StoryPurpose, "公租房资格核定"))
 	if err != nil {
@@ -134,7 +131,7 @@ func (s *story) askToShare(ctx context.Context) error {
 
 // dueSoon shows the deadline for an item that is shared unconditionally: one working day.
 func (s *story) dueSoon(ctx context.Context) error {
-	s.say("人社申请共享执业证书，卫健可以看到答复期限：", "Social security applies for access to licences, and health sees its deadline:")
+	s.say("Social security applies for access to licences, and health sees its deadline:")
 	_, err := s.requestShare(ctx, demodata.Renshe, demodata.Weijian, "wanted-at-once.yaml", "人社函〔2026〕9号",
 		fmt.Sprintf(shareRequest, demodata.Weijian, demodata.PractisingLicence, "licence-check", "医护人员社保补贴核定"))
 	if err == nil {
@@ -181,7 +178,7 @@ func (s *story) draftRules(dir, old, replacement string) error {
 // tooBroad: a rule that opens more than its own examples allow is refused before it is
 // published.
 func (s *story) tooBroad(ctx context.Context) error {
-	s.say("民政的规则草案开放了照片，未通过发布前的检查：", "A draft rule that would release photos fails its check before publication:")
+	s.say("A draft rule that would release photos fails its check before publication:")
 	if err := s.draftRules("draft-broad", "photo: never", "photo: value"); err != nil {
 		return err
 	}
@@ -195,8 +192,7 @@ func (s *story) tooBroad(ctx context.Context) error {
 // draft: whoever approves new rules sees what they change, for those to come and for the
 // decisions of the past.
 func (s *story) draft(ctx context.Context) error {
-	s.say("另一份草案对配偶姓名脱敏。审批人可以查看改动及其对以往查询的影响：",
-		"Another draft masks the spouse's name. The approver sees the change and its effect on past requests:")
+	s.say("Another draft masks the spouse's name. The approver sees the change and its effect on past requests:")
 	if err := s.draftRules("draft-masked", "spouse_name: value", "spouse_name: mask"); err != nil {
 		return err
 	}

@@ -53,11 +53,9 @@ func (s *story) matchRoll(ctx context.Context) error {
 	if m.State != matches.Done || m.Counts.Found == 0 {
 		return fmt.Errorf("the match is %s, and has found nobody: %+v", m.State, m.Problem)
 	}
-	s.say("人社经两人签名，将 %d 名养老金领取人与民政的死亡登记比对：在册 %d 人，无法排除 %d 人，不在册 %d 人（台账 #%d、#%d）。\n"+
-		"另有 %d 行有误，未比对。命中只是线索，不得仅凭比对结果停发待遇",
-		"Two officers of social security sign a match of %d pensioners against civil affairs' deaths:\n"+
-			"%d found, %d unsure, %d absent (ledger #%d and #%d). Bad lines, not checked: %d.\n"+
-			"A hit is only a lead: no benefit may stop on a match alone",
+	s.say("Two officers of social security sign a match of %d pensioners against civil affairs' deaths:\n"+
+		"%d found, %d unsure, %d absent (ledger #%d and #%d). Bad lines, not checked: %d.\n"+
+		"A hit is only a lead: no benefit may stop on a match alone",
 		m.People, m.Counts.Found, m.Counts.Unsure, m.Counts.Absent, m.Admission.Index, m.Result.Index, m.NotSent)
 	return nil
 }

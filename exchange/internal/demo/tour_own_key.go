@@ -48,9 +48,8 @@ func (s *story) ownKey(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("当事人用本人密钥签署同意书，民政验签后准予（台账 #%d）。她用同一密钥撤回后：拒绝 %s",
-		"The applicant signs a consent with her own key, and civil affairs verifies it: ALLOW (ledger #%d).\n"+
-			"After she withdraws it with the same key: DENY %s",
+	s.say("The applicant signs a consent with her own key, and civil affairs verifies it: ALLOW (ledger #%d).\n"+
+		"After she withdraws it with the same key: DENY %s",
 		a.Receipt.Index, codesOf(after.Reasons))
 	return nil
 }

@@ -28,9 +28,8 @@ func (s *story) atWindow(ctx context.Context) error {
 		return err
 	}
 	const shown = 14 // lines: what was agreed to. Behind it stand how to withdraw, the proof, and all of it in English
-	s.say("一位老人在住建窗口书面同意，两名工作人员见证：准予（台账 #%d）。他的回执（节选）：",
-		"An elderly man consents on paper at the housing counter, witnessed by two officers: ALLOW (ledger #%d).\n"+
-			"His bilingual receipt begins:",
+	s.say("An elderly man consents on paper at the housing counter, witnessed by two officers: ALLOW (ledger #%d).\n"+
+		"His bilingual receipt begins:",
 		a.Receipt.Index)
 	lines := strings.SplitAfterN(receipt, "\n", shown+1)
 	fmt.Fprint(s.Out, indent(strings.Join(lines[:min(shown, len(lines))], "")))
@@ -54,16 +53,15 @@ func (s *story) urgent(ctx context.Context) error {
 		return err
 	}
 	due := profile.CN().EmergencyReview
-	s.say("患者昏迷，卫健向公安发起应急访问：准予，%s（台账 #%d）。其他部门须在结束后 %s内复核",
-		"Health asks public security about an unconscious patient, as an emergency: ALLOW, %s (ledger #%d).\n"+
-			"Another department must review it within %s",
-		s.gist(&a), a.Receipt.Index, s.text(due.ZH(), due.String()))
+	s.say("Health asks public security about an unconscious patient, as an emergency: ALLOW, %s (ledger #%d).\n"+
+		"Another department must review it within %s",
+		s.gist(&a), a.Receipt.Index, s.pick(due.ZH(), due.String()))
 	return nil
 }
 
 // listEmergencies shows the story's emergency as a third department sees it.
 func (s *story) listEmergencies(ctx context.Context) error {
-	s.say("民政查看待复核的应急访问：", "Civil affairs lists the emergencies that await review:")
+	s.say("Civil affairs lists the emergencies that await review:")
 	_, err := s.command(ctx, demodata.Minzheng, "emergency", "list")
 	return err
 }

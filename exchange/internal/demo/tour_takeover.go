@@ -32,15 +32,13 @@ func (s *story) takeover(ctx context.Context) error {
 	if err := s.cluster.Kill(ctx, demodata.Shuiwu); err != nil {
 		return err
 	}
-	s.say("税务增设备用主机。人社为办件 %s 登记同意书后，税务的主用主机被强制终止（SIGKILL）",
-		"Tax adds a standby. Social security registers a consent for case %s,\n"+
-			"and then tax's active host is killed (SIGKILL)", q.Case)
+	s.say("Tax adds a standby. Social security registers a consent for case %s,\n"+
+		"and then tax's active host is killed (SIGKILL)", q.Case)
 	a, err := s.ask(ctx, demodata.Renshe, q, exchange.Allowed)
 	if err != nil {
 		return err
 	}
-	s.say("备用主机接管，%.1f 秒后凭该同意书答复：准予（台账 #%d）",
-		"The standby takes over and responds under that consent after %.1f s: ALLOW (ledger #%d)",
+	s.say("The standby takes over and responds under that consent after %.1f s: ALLOW (ledger #%d)",
 		time.Since(killed).Seconds(), a.Receipt.Index)
 	pair, err := s.startStandby(ctx, demodata.Shuiwu)
 	if err != nil {
@@ -49,8 +47,8 @@ func (s *story) takeover(ctx context.Context) error {
 	if _, err := admin.SwitchHosts().Call(ctx, s.socket(second.Dept), admin.None{}); err != nil {
 		return err
 	}
-	s.say("主机 %d 重启后成为备用主机，主机 %d 随后按计划切换回它",
-		"Host %d returns as the standby, and host %d hands back to it in a planned switch", pair.This.Host, pair.Active)
+	s.say("Host %d returns as the standby, and host %d hands back to it in a planned switch", pair.This.Host,
+		pair.Active)
 	return s.cluster.WaitReady(ctx, demodata.Shuiwu)
 }
 

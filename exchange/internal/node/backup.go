@@ -23,7 +23,7 @@ func (n *Node) Backup(ctx context.Context, r admin.BackupRequest, w io.Writer) (
 func RepeatAfterRestore(l lang.Language) (sentences []string, err error) {
 	list, err := rollback.Repetitions()
 	for _, r := range list {
-		sentences = append(sentences, r.Name.In(l)+lang.Text{EN: ": ", ZH: "："}.In(l)+r.Repeat.In(l))
+		sentences = append(sentences, messages.Format(l, "%s: %s", r.Name.In(l), r.Repeat.In(l)))
 	}
 	return sentences, err
 }

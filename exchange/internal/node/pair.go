@@ -131,12 +131,8 @@ func (p *pair) runPassive(ctx context.Context) error {
 	n.metrics = metrics.New(h.ID.Engine.Name(), n.sample)
 	n.expiries = expiry.New(h, nil, func() []server.System { return nil })
 	n.monitor = status.New(h, n.cluster, n.problems, n.expiries)
-	refuse, err := server.Refuse(p.unavailable(), h.Log)
-	if err != nil {
-		return err
-	}
 	mux := http.NewServeMux()
-	mux.Handle("/api/", refuse)
+	mux.Handle("/api/", server.Refuse(p.unavailable(), h.Log))
 	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
 		http.Error(w, "本机是备用主机，请使用本部门的共用地址或主用主机的地址。\n"+
 			"This host is the standby. Use the department's shared address, or the active host's.",

@@ -52,10 +52,7 @@ func (n *Node) openPortal() error {
 	if err != nil {
 		return err
 	}
-	handler, err := closedForUpgrade(h, pages)
-	if err != nil {
-		return err
-	}
+	handler := closedForUpgrade(h, pages)
 	handler = n.restored.behindProxies(handler, func(s *heldSettings) proxy.Trust { return s.portal })
 	l, err := net.Listen("tcp", h.Config.Listen.Portal)
 	if err != nil {

@@ -2,8 +2,8 @@ package node
 
 import (
 	"context"
+	"embed"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -357,18 +357,23 @@ func (r *restored) checkPerson(chain []byte, relied time.Time) error {
 	return r.node.people.Check(chain, relied)
 }
 
+//go:embed i18n
+var i18n embed.FS
+
+var messages = lang.Load(i18n)
+
 // remark is api.Config.Remark. The node cannot tell a lost record or credential from one that never existed.
 func (r *restored) remark(code exchange.Code, language string) string {
 	state := r.state.Load()
 	recent := r.node.host.Clock().Sub(time.UnixMilli(state.RestoredAt)) < remarkFor
 	switch {
 	case code == exchange.CodeNotFound && recent:
-		text := lang.Text{ZH: "；本节点已从 %s 的备份恢复，此后至恢复前的记录已丢失",
-			EN: "; this node was restored from a backup of %s and lost the records made in between"}
-		return fmt.Sprintf(text.In(lang.Of(language)), time.UnixMilli(state.BackupAt).UTC().Format(time.RFC3339))
+		return messages.Format(lang.Of(language),
+			"; this node was restored from a backup of %s and lost the records made in between",
+			time.UnixMilli(state.BackupAt).UTC().Format(time.RFC3339))
 	case code == exchange.CodeCredentials && state.RestoredAt != 0 && len(r.systems.Load().Holds) > 0:
-		return lang.Text{ZH: "；本节点已从备份恢复，部分系统须由管理员重新配置",
-			EN: "; this node was restored from a backup, and some systems await its administrator"}.In(lang.Of(language))
+		return messages.Format(lang.Of(language),
+			"; this node was restored from a backup, and some systems await its administrator")
 	}
 	return ""
 }

@@ -45,8 +45,8 @@ func afterUpgrade(h *host.Host, job assemble.Job) assemble.Job {
 }
 
 // closedForUpgrade returns a handler that refuses all requests in upgrade mode, and otherwise passes them to pages.
-func closedForUpgrade(h *host.Host, pages http.Handler) (http.Handler, error) {
-	refuse, err := server.Refuse(upgrade.Error(), h.Log)
+func closedForUpgrade(h *host.Host, pages http.Handler) http.Handler {
+	refuse := server.Refuse(upgrade.Error(), h.Log)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case !h.Upgrade.Active():
@@ -57,5 +57,5 @@ func closedForUpgrade(h *host.Host, pages http.Handler) (http.Handler, error) {
 			http.Error(w, "系统正在升级，请稍后再试。\nThis service is being upgraded. Please try again later.",
 				http.StatusServiceUnavailable)
 		}
-	}), err
+	})
 }

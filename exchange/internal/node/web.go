@@ -84,10 +84,7 @@ func (n *Node) openWeb(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	guarded, err := closedForUpgrade(h, pages)
-	if err != nil {
-		return err
-	}
+	guarded := closedForUpgrade(h, pages)
 	docs, mux := server.Docs(), n.front.Routes
 	mux.Handle("GET /{$}", http.RedirectHandler("/console/", http.StatusSeeOther))
 	mux.Handle("GET /docs", docs)

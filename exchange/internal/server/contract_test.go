@@ -25,6 +25,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/internal/server"
+	"xinqiao/exchange/lang"
 )
 
 // contract reads openapi.yaml once; loading it takes longer than a test.
@@ -158,14 +159,10 @@ func codes(t *testing.T) []exchange.Code {
 	return out
 }
 
-func TestEveryCodeHasWordsInBothLanguages(t *testing.T) {
+func TestEveryCodeHasATitleAndAHint(t *testing.T) {
 	t.Parallel()
-	raw, err := os.ReadFile("problems.json")
+	texts, err := lang.Load(os.DirFS("i18n/codes")).All()
 	if err != nil {
-		t.Fatal(err)
-	}
-	texts := map[exchange.Code]map[string]struct{ Title, Hint string }{}
-	if err := json.Unmarshal(raw, &texts); err != nil {
 		t.Fatal(err)
 	}
 	table, err := os.ReadFile("../../api/ERRORS.md")
@@ -177,20 +174,21 @@ func TestEveryCodeHasWordsInBothLanguages(t *testing.T) {
 		rows[m[1]] = m[2:]
 	}
 	for _, code := range codes(t) {
-		zh, en := texts[code]["zh-CN"].Title, texts[code]["en"].Title
-		hintZH, hintEN := texts[code]["zh-CN"].Hint, texts[code]["en"].Hint
+		zh, en := texts[string(code)].ZH, texts[string(code)].EN
+		hintZH, hintEN := texts[string(code)+".hint"].ZH, texts[string(code)+".hint"].EN
 		if strings.HasPrefix(string(code), "XQ-DENY-") {
 			zh, _, hintZH = explain(code, "zh-CN")
 			en, _, hintEN = explain(code, "en")
 		}
 		if zh == "" || en == "" || hintZH == "" || hintEN == "" {
-			t.Errorf("%s has no words in one of the languages", code)
+			t.Errorf("%s has no text in one of the languages", code)
 		}
 		if diff := cmp.Diff([]string{zh, en}, rows[string(code)]); diff != "" {
 			t.Errorf("ERRORS.md and the texts of %s differ (-text +table):\n%s", code, diff)
 		}
 		delete(rows, string(code))
-		delete(texts, code)
+		delete(texts, string(code))
+		delete(texts, string(code)+".hint")
 	}
 	if len(rows) > 0 || len(texts) > 0 {
 		t.Errorf("described, but no code of package exchange: %v %v", rows, texts)

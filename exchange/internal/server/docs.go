@@ -70,7 +70,8 @@ func docs() (map[lang.Language][]byte, error) {
 			return either(zh, en)
 		}
 		t, err := template.New("docs").Funcs(template.FuncMap{"prose": prose, "name": lastOf, "sample": sample,
-			"json": exampleJSON, "either": either, "half": half}).Parse(docsPage)
+			"json": exampleJSON, "either": either, "half": half, "language": func() string { return string(l) },
+			"T": func(key string) string { return messages.Format(l, key) }}).Parse(docsPage)
 		if err != nil {
 			return nil, err
 		}

@@ -78,20 +78,18 @@ func (s *server) document(r *http.Request, e *exchange.Error) api.Problem {
 	if e.Key != nil && strings.HasPrefix(r.Pattern, matchesPath) {
 		p.DetailKey = api.NewDetailKey(e.Key)
 	}
-	text, known := s.texts[e.Code][l]
-	if title, _, remedy := s.cfg.Explain(e.Code, string(l)); title != "" {
-		text, known = message{Title: title, Hint: remedy}, true
+	title, _, hint := s.cfg.Explain(e.Code, string(l))
+	if title == "" {
+		title = messages.Lookup(string(e.Code)).In(l)
+		hint = messages.Lookup(string(e.Code) + ".hint").In(l)
 	}
-	if known {
-		p.Title = text.Title
-	} else {
-		p.Title = http.StatusText(p.Status)
-	}
+	known := title != ""
+	p.Title = cmp.Or(title, http.StatusText(p.Status))
 	if p.Hint == "" || (l == lang.ZH && known) {
-		p.Hint = text.Hint
+		p.Hint = hint
 	}
 	if l == lang.ZH && e.Kind != exchange.Invalid && known && !exact(e.Code) && !namesSuccessor(e) {
-		p.Detail = text.Title // the exact words exist in English only
+		p.Detail = title // the exact words exist in English only
 	}
 	if e.Peer != "" {
 		return s.aboutPeer(p, e, l)
@@ -108,10 +106,10 @@ func (s *server) aboutPeer(p api.Problem, e *exchange.Error, l lang.Language) ap
 		"The node", "The other node", "the node", "the other node")
 	p.Title = other.Replace(p.Title)
 	if p.Detail != e.Msg { // replaced by the Chinese title
-		p.Detail = string(e.Peer) + " 的节点：" + p.Title
+		p.Detail = messages.Format(l, "the node of %s: %s", e.Peer, p.Title)
 	}
 	if p.Retryable {
-		p.Hint = s.texts[exchange.CodePeerFault][l].Hint
+		p.Hint = messages.Format(l, string(exchange.CodePeerFault)+".hint")
 	}
 	return p
 }
@@ -153,8 +151,8 @@ func (s *server) nameBases(r *http.Request, p *api.Problem) {
 	if len(bases) == 0 {
 		return
 	}
-	p.Reasons[i].Remedy += lang.Text{ZH: "规则接受：" + strings.Join(bases, "、") + "。",
-		EN: " The rule accepts: " + strings.Join(bases, ", ") + "."}.In(language(r))
+	l := language(r)
+	p.Reasons[i].Remedy += messages.Format(l, " The rule accepts: %s.", strings.Join(bases, messages.Format(l, ", ")))
 	if i == 0 {
 		p.Hint = p.Reasons[i].Remedy
 	}

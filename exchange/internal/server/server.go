@@ -19,7 +19,6 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/internal/core/fair"
 	"xinqiao/exchange/internal/core/tracing"
-	"xinqiao/exchange/lang"
 )
 
 // Handler serves everything under /api/. It is safe for concurrent use. Its only state, in memory, are
@@ -32,7 +31,6 @@ type Handler struct {
 
 type server struct {
 	cfg     Config
-	texts   map[exchange.Code]map[lang.Language]message
 	pace    *pace
 	replays *httpsig.Replays
 
@@ -136,11 +134,7 @@ func New(cfg Config) (*Handler, error) {
 	if err := cfg.check(); err != nil {
 		return nil, err
 	}
-	texts, err := texts()
-	if err != nil {
-		return nil, err
-	}
-	s := &server{cfg: cfg, texts: texts, pace: newPace(), gate: fair.NewGate(),
+	s := &server{cfg: cfg, pace: newPace(), gate: fair.NewGate(),
 		replays:  httpsig.NewReplays(cfg.Engine, cfg.Clock(), maxNonces),
 		files:    []*fair.Pool{newFilePool(cfg.MaxInFlight / 4)},
 		readable: newFilePool(maxReadable), rolls: newFilePool(maxRolls)}

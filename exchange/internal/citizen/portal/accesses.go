@@ -77,7 +77,8 @@ func (p *portal) accesses(q *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	v := accessesView{AccessList: list, Complete: list.Complete(), Notice: p.texts["accesses.deferred"].In(q.language)}
+	v := accessesView{AccessList: list, Complete: list.Complete(), Notice: messages.Format(q.language,
+		"accesses.deferred")}
 	if q.format == asJSON {
 		return v, nil
 	}

@@ -34,13 +34,13 @@ func (p *portal) requireWitnesses(q *request, rt route) error {
 	lines := []string{target}
 	for _, name := range rt.fields {
 		value := q.text(name)
-		if choice, ok := p.texts[name+"."+value]; ok && name == "level" {
-			value = choice.In(q.language)
+		if name == "level" && messages.Has("level."+value) {
+			value = messages.Format(q.language, "level."+value)
 		}
 		lines = append(lines, "“"+value+"”")
 	}
 	return p.Visits.Permit(q.Context(), q.login, citizen.Act{Kind: kind, Target: q.PathValue("id"),
-		Title: p.texts["act."+kind].In(q.language), Details: strings.TrimSpace(strings.Join(lines, "\n"))})
+		Title: messages.Lookup("act." + kind).In(q.language), Details: strings.TrimSpace(strings.Join(lines, "\n"))})
 }
 
 // describeTarget names what an act is about, for its witnesses.

@@ -16,7 +16,6 @@ import (
 
 // A frame is the data of a template. The page's own data is V.
 type frame struct {
-	texts       lang.Catalogue
 	departments map[exchange.Dept]lang.Text
 	self        string // the masked number of who has logged in
 	them        string // what the pages call whom they act for
@@ -39,12 +38,9 @@ type frame struct {
 }
 
 func (p *portal) render(q *request, page string, view any, body *bytes.Buffer) error {
-	f := frame{texts: p.texts, departments: p.Departments(), Lang: q.language, Other: lang.EN, Page: page, Here: "/",
+	f := frame{departments: p.Departments(), Lang: q.language, Other: q.language.Other(), Page: page, Here: "/",
 		Expires: q.login.Expires, Now: p.Clock(), Centre: p.Centre, Contact: p.Contact, V: view, ID: q.PathValue("id"),
 		refusal: q.refusal}
-	if q.language == lang.EN {
-		f.Other = lang.ZH
-	}
 	if q.Method == http.MethodGet && page != "problem" {
 		f.Here = q.URL.RequestURI()
 	}
@@ -58,7 +54,7 @@ func (p *portal) render(q *request, page string, view any, body *bytes.Buffer) e
 		f.self = viewlog.Masked(q.login.Person())
 	}
 	if f.ActingFor != "" {
-		f.them = p.texts[nounFor(q.login.Subject, f.Now)].In(q.language)
+		f.them = messages.Lookup(nounFor(q.login.Subject, f.Now)).In(q.language)
 	}
 	f.Done, _ = f.text("done." + q.URL.Query().Get("done"))
 	f.Fault, _ = f.text(q.refusal.Key)
@@ -70,11 +66,10 @@ func (p *portal) render(q *request, page string, view any, body *bytes.Buffer) e
 // text returns the text for a key. While the person acts for another, the key "for.KEY" takes precedence. In such a
 // text, "you" is still who has logged in, and {them} is the other.
 func (f frame) text(key string) (string, bool) {
-	text, ok := f.texts["for."+key]
-	if !ok || f.ActingFor == "" {
-		text, ok = f.texts[key]
+	if f.ActingFor != "" && messages.Has("for."+key) {
+		key = "for." + key
 	}
-	return strings.ReplaceAll(text.In(f.Lang), "{them}", f.them), ok
+	return strings.ReplaceAll(messages.Lookup(key).In(f.Lang), "{them}", f.them), messages.Has(key)
 }
 
 // T returns the text for a key, with the arguments in its verbs. An unknown key is an error.
@@ -111,12 +106,12 @@ func (f frame) Names(list []exchange.Dept) string {
 	for _, d := range list {
 		all = append(all, f.Name(d))
 	}
-	return strings.Join(all, f.texts["separator"].In(f.Lang))
+	return strings.Join(all, messages.Format(f.Lang, "separator"))
 }
 
 // Day formats the day of t in Beijing time.
 func (f frame) Day(t time.Time) string {
-	return t.In(exchange.Zone()).Format(f.texts["layout.day"].In(f.Lang))
+	return t.In(exchange.Zone()).Format(messages.Format(f.Lang, "layout.day"))
 }
 
 // Clock formats the time of day of t in Beijing time.

@@ -26,6 +26,8 @@ import (
 //go:embed templates static i18n
 var files embed.FS
 
+var messages = lang.Load(files)
+
 const apiPrefix = "/api/v1"
 
 // Config is what the portal needs. Every field but ClientSecrets and Contact is required.
@@ -59,7 +61,6 @@ type Config struct {
 
 type portal struct {
 	Config
-	texts     lang.Catalogue
 	pages     webui.Pages
 	sessions  sessions
 	endpoints sync.Map // the discovered oauth2.Endpoint of each issuer
@@ -107,9 +108,6 @@ func New(cfg Config) (http.Handler, error) {
 		queues: map[string]*priority.Queue{poolMembers: cfg.Priority.NewQueue(pace),
 			poolLogin: cfg.Priority.NewQueue(pace)}}
 	var err error
-	if p.texts, err = lang.Load(files, "i18n"); err != nil {
-		return nil, err
-	}
 	if p.pages, err = webui.ParsePages(nil, files); err != nil {
 		return nil, err
 	}

@@ -131,7 +131,7 @@ func (p *portal) problem(q *request, err error, body *bytes.Buffer) int {
 	v := classify(e)
 	key := "problem." + v.Code + ".hint"
 	field, explanation := q.explain(e)
-	if _, known := p.texts[explanation]; known {
+	if messages.Has(explanation) {
 		v.Field = field
 		key = explanation
 	}
@@ -139,7 +139,7 @@ func (p *portal) problem(q *request, err error, body *bytes.Buffer) int {
 		fresh, _ := p.Logins.Challenge(q.Context()) // without one, the next attempt is refused in the same way
 		q.fields["challenge"] = fresh.Token
 	}
-	v.Title, v.Hint = p.texts["problem."+v.Code].In(q.language), p.texts[key].In(q.language)
+	v.Title, v.Hint = messages.Lookup("problem."+v.Code).In(q.language), messages.Lookup(key).In(q.language)
 	switch v.Code {
 	case "internal":
 		p.Log.Error("portal request failed", "route", q.Pattern, "err", err)

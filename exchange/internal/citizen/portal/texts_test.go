@@ -6,12 +6,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"xinqiao/exchange/lang"
 )
 
 func TestTemplatesHaveTheirTexts(t *testing.T) {
-	texts, err := lang.Load(files, "i18n")
+	texts, err := messages.All()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/hex"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -36,24 +35,11 @@ func (p page) With(v any) page {
 }
 
 // T returns the text of a key. A missing key shows itself.
-func (p page) T(key string, args ...any) string {
-	text, known := p.site.texts[key]
-	if !known {
-		return key
-	}
-	if len(args) == 0 {
-		return text.In(p.Lang)
-	}
-	return fmt.Sprintf(text.In(p.Lang), args...)
-}
+func (p page) T(key string, args ...any) string { return messages.Format(p.Lang, key, args...) }
 
 // Other returns the page in the other language.
 func (p page) Other() page {
-	if p.Lang == lang.EN {
-		p.Lang = lang.ZH
-	} else {
-		p.Lang = lang.EN
-	}
+	p.Lang = p.Lang.Other()
 	return p
 }
 

@@ -26,6 +26,8 @@ import (
 //go:embed templates i18n site.css search.js
 var files embed.FS
 
+var messages = lang.Load(files)
+
 // OpPortal is the member operation that returns the address of the citizen portal.
 const OpPortal = "portal-address"
 
@@ -52,7 +54,6 @@ type site struct {
 	src       Source
 	report    Report
 	write     func(name string, content []byte) error
-	texts     lang.Catalogue
 	templates *template.Template
 	scanner   *disclosure.Scanner
 	names     map[exchange.Dept]lang.Text
@@ -66,9 +67,6 @@ func Build(
 	s := &site{src: src, write: write, scanner: disclosure.NewScanner(), names: map[exchange.Dept]lang.Text{}}
 	root, err := src.Root(size)
 	if err != nil {
-		return Report{}, err
-	}
-	if s.texts, err = lang.Load(files, "i18n"); err != nil {
 		return Report{}, err
 	}
 	if s.templates, err = template.ParseFS(files, "templates/*.html"); err != nil {

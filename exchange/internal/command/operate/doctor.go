@@ -3,6 +3,7 @@ package operate
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"time"
@@ -51,8 +52,7 @@ needs a decision; see xinqiao manual operate/upgrade.`,
 			if failed == 0 {
 				return nil
 			}
-			summary := lang.Text{ZH: "%[2]d 项检查中有 %[1]d 项未通过", EN: "%d of %d checks failed"}
-			return fmt.Errorf(summary.In(cli.LocaleOf(cmd).Content()), failed, len(found))
+			return errors.New(diagnosis.Summary(failed, len(found)).In(cli.LocaleOf(cmd).Content()))
 		},
 	}, cli.OutputFlag)
 	cli.RequiredString(cmd, &path, "config", "node configuration file")
@@ -78,7 +78,7 @@ func look(ctx context.Context, path string) (found []maintain.Finding, failed in
 	return found, len(cli.Filter(found, func(f maintain.Finding) bool { return f.State == maintain.FindingFail }))
 }
 
-// explained is a finding with its words.
+// explained is a finding with its diagnosis.
 type explained struct {
 	maintain.Finding
 	Why string `json:"why,omitempty"`
@@ -87,18 +87,10 @@ type explained struct {
 
 func sayFindings(cmd *cobra.Command, found []maintain.Finding) error {
 	language, asJSON := cli.LocaleOf(cmd).Content(), cli.WantsJSON(cmd)
-	states := map[string]lang.Text{
-		maintain.FindingOK:   {ZH: "正常", EN: "ok  "},
-		maintain.FindingWarn: {ZH: "注意", EN: "warn"},
-		maintain.FindingFail: {ZH: "故障", EN: "FAIL"},
-	}
 	rows := make([]explained, 0, len(found))
 	for _, f := range found {
-		row := explained{Finding: f}
-		if a, ok := diagnosis.Of(f); ok {
-			row.Why = lang.Text{ZH: a.Why, EN: a.WhyEN}.In(language)
-			row.Do = cli.Runnable(cmd, lang.Text{ZH: a.Do, EN: a.DoEN}.In(language))
-		}
+		why, do := diagnosis.Of(f)
+		row := explained{Finding: f, Why: why.In(language), Do: cli.Runnable(cmd, do.In(language))}
 		row.Value = cli.Runnable(cmd, f.Value)
 		rows = append(rows, row)
 		if asJSON {
@@ -111,16 +103,14 @@ func sayFindings(cmd *cobra.Command, found []maintain.Finding) error {
 			value = lang.Text{ZH: f.ValueZH, EN: value}.In(language)
 		} else if f.ValueKey != nil {
 			locale := *cli.LocaleOf(cmd) // without --lang it is English, and the findings are Chinese
-			if err := locale.Set(cmp.Or(locale.String(), "zh")); err != nil {
-				return err
-			}
+			locale.Default(cmp.Or(locale.String(), "zh"))
 			value = locale.Field(value, f.ValueKey)
 		}
 		value = cli.Runnable(cmd, value)
 		if row.Why != "" {
 			value = row.Why + " (" + value + ")"
 		}
-		state := states[f.State].In(language)
+		state := diagnosis.State(f).In(language)
 		if _, err := fmt.Fprintf(cmd.OutOrStdout(), "%s  %-14s %s\n", state, f.Check, cli.OneLine(value)); err != nil {
 			return err
 		}

@@ -1,7 +1,6 @@
 package operate
 
 import (
-	"cmp"
 	"io"
 	"text/tabwriter"
 	"time"
@@ -11,7 +10,6 @@ import (
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/internal/node/maintain"
-	"xinqiao/exchange/lang"
 )
 
 // printLosses lists what is newer than the backup: first what the node recovers, then what is lost.
@@ -31,7 +29,7 @@ func printLosses(cmd *cobra.Command, w io.Writer, r maintain.Restored) {
 func printUnlistedLosses(cmd *cobra.Command, w io.Writer, since time.Time) {
 	cli.Printf(cmd, w, "changes since %s that leave no entry are lost and cannot be listed:\n",
 		cli.LocalTimestamp(since))
-	sentences, err := node.RepeatAfterRestore(lang.Of(cmp.Or(cli.LocaleOf(cmd).String(), "en")))
+	sentences, err := node.RepeatAfterRestore(cli.LocaleOf(cmd).Language())
 	if err != nil {
 		sentences = []string{err.Error()}
 	}

@@ -1,7 +1,6 @@
 package provide
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -12,7 +11,6 @@ import (
 	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/core/impact"
-	"xinqiao/exchange/lang"
 	"xinqiao/policy"
 )
 
@@ -23,12 +21,12 @@ func noteBreakage(cmd *cobra.Command, s governance.Standing, check impact.Check)
 			"What this would break was not checked: that needs a running node, or a new snapshot from one.\n")
 		return nil
 	}
-	texts, err := s.Describe(impact.Breaks(slices.Concat(s.Uses, s.Endpoints), check))
-	if err != nil || len(texts) == 0 {
-		return err
+	texts := s.Describe(impact.Breaks(slices.Concat(s.Uses, s.Endpoints), check))
+	if len(texts) == 0 {
+		return nil
 	}
 	cli.Notef(cmd, "!! WARNING: this change would break the following:\n")
-	language := lang.Of(cmp.Or(cli.LocaleOf(cmd).String(), "en")) // that of the other notes
+	language := cli.LocaleOf(cmd).Language() // that of the other notes
 	for _, text := range texts {
 		cli.Notef(cmd, "!! %s\n", cli.Visible(text.In(language)))
 	}

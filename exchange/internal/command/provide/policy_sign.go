@@ -20,7 +20,6 @@ import (
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/core/impact"
 	"xinqiao/exchange/internal/node/host"
-	"xinqiao/exchange/lang"
 	"xinqiao/policy/rule"
 )
 
@@ -189,7 +188,7 @@ func (w *signingFlags) checkRevived(cmd *cobra.Command, s *governance.Signing) e
 		return nil
 	}
 	cli.Printf(cmd, cmd.OutOrStdout(), "!! This may bring back what was removed or replaced:\n")
-	language := lang.Of(cmp.Or(cli.LocaleOf(cmd).String(), "en")) // that of the line above
+	language := cli.LocaleOf(cmd).Language() // that of the line above
 	for _, r := range s.Revived {
 		fmt.Fprintf(cmd.OutOrStdout(), "   %s\n", cli.Visible(r.Text().In(language)))
 	}

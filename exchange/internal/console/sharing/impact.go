@@ -115,7 +115,7 @@ func (c *pages) describeUses(r *web.Request, uses []impact.Use) (lines []string,
 	if err != nil {
 		return nil, err
 	}
-	texts, err := impact.Describe(uses, impact.Names{
+	texts := impact.Describe(uses, impact.Names{
 		Department: func(d exchange.Dept) lang.Text { return lang.Text{ZH: r.Name(d), EN: r.Name(d)} },
 		Baseline:   policy.Baseline{Purposes: directory.Purposes},
 		Items:      directory.Catalogue,
@@ -123,7 +123,7 @@ func (c *pages) describeUses(r *web.Request, uses []impact.Use) (lines []string,
 	for _, text := range texts {
 		lines = append(lines, text.In(r.Lang))
 	}
-	return lines, err
+	return lines, nil
 }
 
 // useAddress returns the page on which a use is repaired.

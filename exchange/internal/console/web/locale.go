@@ -2,7 +2,6 @@ package web
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 	"time"
 
@@ -14,25 +13,21 @@ import (
 
 // A Locale has the console's texts in one language.
 type Locale struct {
-	Lang  lang.Language
-	texts lang.Catalogue
+	Lang     lang.Language
+	messages lang.Catalogue
 }
 
 // T returns the text for a key, with arguments put into its verbs. One that ends in -withdrawn is
 // that of what was withdrawn. A missing key shows itself; tests see to it that none is missing.
 func (l Locale) T(key string, args ...any) string {
-	text := l.Optional(key)
-	if fact, withdrawn := strings.CutSuffix(key, "-withdrawn"); withdrawn && text == "" {
+	if fact, withdrawn := strings.CutSuffix(key, "-withdrawn"); withdrawn && !l.messages.Has(key) {
 		return l.T("withdrawn", l.T(fact))
 	}
-	if len(args) > 0 && strings.Contains(text, "%") {
-		return fmt.Sprintf(text, args...)
-	}
-	return cmp.Or(text, key)
+	return l.messages.Format(l.Lang, key, args...)
 }
 
 // Optional returns the text for a key, or "" if there is none.
-func (l Locale) Optional(key string) string { return l.texts[key].In(l.Lang) }
+func (l Locale) Optional(key string) string { return l.messages.Lookup(key).In(l.Lang) }
 
 // Either returns the one of two texts that is in the language.
 func (l Locale) Either(zh, en string) string { return lang.Text{ZH: zh, EN: en}.In(l.Lang) }

@@ -110,11 +110,7 @@ func (s *server) signaturePage(r *Request) (err error) {
 
 // ViewPayload returns what the signer page shows of a payload.
 func (r *Request) ViewPayload(p signing.Payload) (signing.View, error) {
-	viewer, err := signing.NewViewer(r.Engine)
-	if err != nil {
-		return signing.View{}, err
-	}
-	return viewer.View(p, "")
+	return signing.NewViewer(r.Engine).View(p, "")
 }
 
 // signatureFailure explains the error of a signed action, and logs one that has no text of its own.

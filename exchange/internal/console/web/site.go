@@ -22,7 +22,7 @@ var files embed.FS
 
 // A Site is the parsed files of all areas. It is read-only.
 type Site struct {
-	texts     lang.Catalogue
+	messages  lang.Catalogue
 	pages     webui.Pages
 	assets    map[string][]byte // by address
 	css, icon string            // addresses
@@ -37,13 +37,14 @@ type script struct {
 
 // Load reads the areas' files. Their texts, template parts and styles are each joined.
 func Load(areas ...*Area) (*Site, error) {
-	s := &Site{texts: lang.Catalogue{}, assets: map[string][]byte{}}
+	s := &Site{assets: map[string][]byte{}}
 	all := []fs.FS{files}
 	funcs := template.FuncMap{}
 	for _, a := range areas {
 		all = append(all, a.Files)
 		maps.Copy(funcs, a.Funcs)
 	}
+	s.messages = lang.Load(all...)
 	var pagesErr, cssErr, iconErr, scriptErr error
 	s.pages, pagesErr = webui.ParsePages(funcs, all...)
 	s.css, cssErr = s.addAsset(all, "console", ".css")
@@ -51,27 +52,11 @@ func Load(areas ...*Area) (*Site, error) {
 	s.script.Address, scriptErr = s.addAsset(all, "console", ".js")
 	sum := sha256.Sum256(s.assets[s.script.Address])
 	s.script.Integrity = "sha256-" + base64.StdEncoding.EncodeToString(sum[:])
-	return s, errors.Join(pagesErr, cssErr, iconErr, scriptErr, s.addTexts(all))
+	return s, errors.Join(pagesErr, cssErr, iconErr, scriptErr)
 }
 
 // Locale returns the texts in a language.
-func (s *Site) Locale(l lang.Language) Locale { return Locale{l, s.texts} }
-
-func (s *Site) addTexts(all []fs.FS) error {
-	for files, dir := range webui.Glob(all, "i18n/*") {
-		texts, err := lang.Load(files, dir)
-		if err != nil {
-			return err
-		}
-		for key, text := range texts {
-			if _, taken := s.texts[key]; taken {
-				return fmt.Errorf("load message catalogue %s: key %q is defined twice", dir, key)
-			}
-			s.texts[key] = text
-		}
-	}
-	return nil
-}
+func (s *Site) Locale(l lang.Language) Locale { return Locale{l, s.messages} }
 
 // addAsset joins the static files of a type, under an address that changes with their content.
 func (s *Site) addAsset(all []fs.FS, name, ext string) (address string, err error) {

@@ -2,6 +2,7 @@ package governance
 
 import (
 	"cmp"
+	"embed"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -23,6 +24,11 @@ import (
 // An older copy of the rules or the operators looks like an ordinary edit. So the node keeps a digest of each
 // provision that its bundles have ever had, and a signer must confirm a change that brings one back.
 
+//go:embed i18n
+var i18n embed.FS
+
+var messages = lang.Load(i18n)
+
 // ErrRevives refuses to sign a change that has Signing.Revived and was not confirmed.
 var ErrRevives = errors.New("this change brings back what was removed or replaced, so the files may be an older copy")
 
@@ -38,12 +44,11 @@ type Revival struct {
 func (r Revival) Text() lang.Text {
 	switch {
 	case r.Deleted:
-		return lang.Text{EN: r.Subject + ": it was deleted, and comes back", ZH: r.Subject + "：此前已删除，将重新生效"}
+		return messages.Text("%s: it was deleted, and comes back", r.Subject)
 	case r.Setting != "":
-		return lang.Text{EN: r.Subject + ": the setting " + r.Setting + " gets back an earlier value",
-			ZH: r.Subject + "：设置项 " + r.Setting + " 将恢复以前的取值"}
+		return messages.Text("%s: the setting %s gets back an earlier value", r.Subject, r.Setting)
 	case r.Lifted:
-		return lang.Text{EN: r.Subject + ": this restriction no longer applies", ZH: r.Subject + "：该限制将被取消"}
+		return messages.Text("%s: this restriction no longer applies", r.Subject)
 	}
 	return lang.Text{EN: r.Subject, ZH: r.Subject}
 }

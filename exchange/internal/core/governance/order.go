@@ -189,9 +189,9 @@ func (s Standing) Member(dept exchange.Dept) StandingMember {
 }
 
 // Describe returns a sentence for each use, with the names that the standing has.
-func (s Standing) Describe(uses []impact.Use) ([]lang.Text, error) {
+func (s Standing) Describe(uses []impact.Use) []lang.Text {
 	if len(uses) == 0 {
-		return nil, nil
+		return nil
 	}
 	var book RuleBook
 	_ = book.LoadBaseline(s.Node.Department, s) // without it, the sentences have codes alone

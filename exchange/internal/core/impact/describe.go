@@ -15,6 +15,8 @@ import (
 //go:embed i18n
 var i18n embed.FS
 
+var messages = lang.Load(i18n)
+
 // maxCodes is how many codes of one cause a description lists.
 const maxCodes = 5
 
@@ -26,29 +28,25 @@ type Names struct {
 }
 
 // Describe returns one sentence for each use, about its faults.
-func Describe(uses []Use, names Names) ([]lang.Text, error) {
-	texts, err := lang.Load(i18n, "i18n")
-	if err != nil {
-		return nil, err
-	}
-	chinese := describer{texts, lang.ZH, names}
-	english := describer{texts, lang.EN, names}
+func Describe(uses []Use, names Names) []lang.Text {
+	chinese := describer{lang.ZH, names}
+	english := describer{lang.EN, names}
 	sentences := make([]lang.Text, len(uses))
 	for i, u := range uses {
 		sentences[i] = lang.Text{ZH: chinese.use(u), EN: english.use(u)}
 	}
-	return sentences, nil
+	return sentences
 }
 
 type describer struct {
-	texts    lang.Catalogue
 	language lang.Language
 	names    Names
 }
 
-// text fills in the placeholders of a text, which are given as pairs of name and value.
+// text fills in the placeholders of a text, which are given as pairs of name and value. They have names instead of
+// verbs, because each cause takes a different few of seven values.
 func (d describer) text(key string, pairs ...string) string {
-	return strings.NewReplacer(pairs...).Replace(d.texts[key].In(d.language))
+	return strings.NewReplacer(pairs...).Replace(messages.Lookup(key).In(d.language))
 }
 
 func (d describer) department(dept exchange.Dept) string {

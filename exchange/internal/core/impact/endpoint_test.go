@@ -83,10 +83,7 @@ func TestEndpointFaults(t *testing.T) {
 			if got := strings.TrimPrefix(summary(Broken([]Use{u}, requester)), "endpoint:"); got != string(want) {
 				t.Errorf("got %q, want %q", got, want)
 			}
-			texts, err := Describe([]Use{u}, Names{Department: func(exchange.Dept) lang.Text { return lang.Text{} }})
-			if err != nil {
-				t.Fatal(err)
-			}
+			texts := Describe([]Use{u}, Names{Department: func(exchange.Dept) lang.Text { return lang.Text{} }})
 			if want != "" && (strings.HasSuffix(texts[0].EN, ": ") || strings.HasSuffix(texts[0].ZH, "：")) {
 				t.Errorf("%s has no text: %v", want, texts)
 			}

@@ -116,11 +116,11 @@ func TestChangeBreaksOnlyItsUses(t *testing.T) {
 		if got := summary(broken); got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
-		sentences, err := Describe(broken, Names{Baseline: newCity(now).baseline,
+		sentences := Describe(broken, Names{Baseline: newCity(now).baseline,
 			Department: func(exchange.Dept) lang.Text { return lang.Text{ZH: "某局", EN: "Bureau"} }})
 		text := fmt.Sprint(sentences)
-		if err != nil || len(broken) > 0 && !strings.Contains(text, "某局") || strings.Contains(text, string(holder)) {
-			t.Errorf("%s is described as %s, %v", c.want, text, err)
+		if len(broken) > 0 && !strings.Contains(text, "某局") || strings.Contains(text, string(holder)) {
+			t.Errorf("%s is described as %s", c.want, text)
 		}
 		if strings.Contains(c.want, "retired-matter") && !strings.Contains(text, "“名”（m1）") {
 			t.Errorf("the matter is not named: %s", text)

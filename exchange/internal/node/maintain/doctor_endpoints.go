@@ -62,11 +62,7 @@ func (d *doctor) brokenEndpoint(s governance.Standing, u impact.Use) {
 	}
 	for _, why := range reasons {
 		u.Faults = faults[why]
-		texts, err := s.Describe([]impact.Use{u})
-		if err != nil {
-			d.add("endpoint", FindingFail, why, err.Error())
-			continue
-		}
+		texts := s.Describe([]impact.Use{u})
 		f := Finding{Check: "endpoint", State: FindingFail, Reason: why, Value: texts[0].EN, ValueZH: texts[0].ZH}
 		if why == ReasonRestoreHold { // the configuration may well be right
 			f.State = FindingWarn

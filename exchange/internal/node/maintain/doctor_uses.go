@@ -39,11 +39,7 @@ func (d *doctor) published(ctx context.Context) {
 // because nobody else can repair that. The rest may be a step in a change that several departments make.
 func (d *doctor) brokenUses(s governance.Standing) {
 	broken := impact.Broken(s.Uses, d.cfg.Department)
-	texts, err := s.Describe(broken)
-	if err != nil {
-		d.add("uses", FindingWarn, ReasonBrokenUse, err.Error())
-		return
-	}
+	texts := s.Describe(broken)
 	for i, u := range broken {
 		f := Finding{Check: string(u.Kind), State: FindingWarn, Reason: ReasonBrokenUse,
 			Value: texts[i].EN, ValueZH: texts[i].ZH}

@@ -147,7 +147,7 @@ func sourceFindings(r quality.Report) (found []Finding) {
 		found = append(found, f)
 	}
 	for _, q := range questions[:min(len(questions), maxQuestions)] {
-		text := lang.Catalogue{}.Format(q.Key, q.Args, error.Error) // its numbers may have come through JSON
+		text := lang.Catalogue{}.Format(lang.EN, q.Key, q.Args...) // its numbers may have come through JSON
 		found = append(found, Finding{Check: "source " + r.Source, State: FindingWarn, Reason: ReasonSourceContract,
 			Value: fmt.Sprintf("%s: %s", r.Item, text), ValueKey: exchange.Messagef("%s: %v", r.Item, q)})
 	}

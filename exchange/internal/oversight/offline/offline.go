@@ -13,7 +13,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
-	"maps"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -141,14 +141,10 @@ func assemble(p Page, program, runtime []byte) ([]byte, error) {
 }
 
 // catalogue returns the messages of a page, with those that both pages use.
-func catalogue(p Page) (lang.Catalogue, error) {
-	messages, err := lang.Load(files, "page/i18n/frame")
-	if err != nil {
-		return nil, err
-	}
-	own, err := lang.Load(files, "page/i18n/"+string(p))
-	maps.Copy(messages, own)
-	return messages, err
+func catalogue(p Page) (map[string]lang.Text, error) {
+	frame, _ := fs.Sub(files, "page/i18n/frame") // the names are valid
+	own, _ := fs.Sub(files, "page/i18n/"+string(p))
+	return lang.Load(frame, own).All()
 }
 
 // pack compresses a program and encodes it as base64.

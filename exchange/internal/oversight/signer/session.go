@@ -62,9 +62,8 @@ func Unlock(file, passphrase []byte, address string) (*Session, error) {
 	case err != nil:
 		return nil, ErrDamaged
 	}
-	viewer, err := signing.NewViewer(engine)
 	return &Session{Host: host, Fingerprint: signing.Fingerprint(engine, keys.SignPublic().Bytes()), keys: keys,
-		viewer: viewer}, err
+		viewer: signing.NewViewer(engine)}, nil
 }
 
 // LogIn answers the node's challenge with a log-in.

@@ -61,7 +61,7 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 		return View{}, ErrMismatch
 	}
 	date := func(unix int64) string { return time.Unix(unix, 0).In(exchange.Zone()).Format("2006-01-02 15:04") }
-	view := View{Title: v.labels["bundle."+string(m.Kind)], Rows: []Row{
+	view := View{Title: messages.Lookup("bundle." + string(m.Kind)), Rows: []Row{
 		v.row("version", strconv.FormatUint(m.Version, 10)),
 		v.row("validity", date(m.NotBefore)+" – "+date(m.NotAfter)),
 		v.department(m.Publisher, p.Names), v.row("origin", m.Origin),
@@ -71,7 +71,7 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 		if len(c.Files) != 1 || json.Unmarshal(c.Files[rule.RecallFile], &f) != nil {
 			return View{}, ErrMalformed
 		}
-		item := Row{Label: v.labels["row.item"], Value: p.Names.text("item", string(f.Item))}
+		item := Row{Label: messages.Lookup("row.item"), Value: p.Names.text("item", string(f.Item))}
 		view.Rows = append([]Row{item, v.row("reason", f.Reason),
 			v.row("responses", date(f.From.Unix())+" – "+date(f.To.Unix()))}, view.Rows[1:]...)
 		if f.Load != 0 {
@@ -80,7 +80,7 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 		return view, nil
 	}
 	if m.Version != version+1 {
-		view.Warnings = append(view.Warnings, v.format("warning.version", version, m.Version))
+		view.Warnings = append(view.Warnings, messages.Text("warning.version", version, m.Version))
 	}
 	before, after := previous.Files, c.Files
 	confirmed := key == "" || version == 0 || v.signedBy(previous, key)
@@ -98,7 +98,7 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 	changesFirst(view.Sections, confirmed)
 	view.Confirmed = confirmed
 	if !confirmed {
-		view.Warnings = append(view.Warnings, v.labels["warning.previous"])
+		view.Warnings = append(view.Warnings, messages.Lookup("warning.previous"))
 		before = nil
 	}
 	if view.Files = compare(before, after); m.Kind == rule.KindRoster {
@@ -160,7 +160,7 @@ func (v *Viewer) dropCommonDigests(before, after map[string][]byte, tickets []au
 func (v *Viewer) translateRoster(f *FileView) {
 	var pairs []string
 	for _, name := range []string{"role", "unit", "key"} {
-		pairs = append(pairs, "  "+name+": ", "  "+v.labels["person."+name].ZH+"：")
+		pairs = append(pairs, "  "+name+": ", "  "+messages.Lookup("person."+name).ZH+"：")
 	}
 	chinese := strings.NewReplacer(pairs...)
 	f.Roster, f.Text.ZH = true, chinese.Replace(f.Text.ZH)
@@ -209,7 +209,7 @@ func (v *Viewer) rosters(view *View, oldFiles, newFiles map[string][]byte, ticke
 		return nil, nil, ErrMismatch
 	}
 	if unnamed := len(last.Digests) - len(was); unnamed > 0 {
-		view.Warnings = append(view.Warnings, v.format("warning.unnamed", unnamed))
+		view.Warnings = append(view.Warnings, messages.Text("warning.unnamed", unnamed))
 	}
 	view.Sections = v.narrator(names).people(v.byOperator(was, tickets), v.byOperator(is, tickets))
 	oldLines, newLines := slices.Sorted(maps.Values(was)), slices.Sorted(maps.Values(is))
@@ -226,7 +226,7 @@ func (v *Viewer) rosters(view *View, oldFiles, newFiles map[string][]byte, ticke
 		if _, same := slices.BinarySearch(oldLines, is[digest]); same || t.Reinstates(v.engine, off) {
 			warned[t.Operator] = true
 			who := names.beside(lang.ZH, "operator", string(t.Operator))
-			view.Warnings = append(view.Warnings, v.format("warning.reinstated", who))
+			view.Warnings = append(view.Warnings, messages.Text("warning.reinstated", who))
 		}
 	}
 	file := func(lines []string) map[string][]byte {

@@ -66,7 +66,7 @@ func (v *Viewer) batch(p Payload) (View, error) {
 	if want, err := b.Payload(v.engine); err != nil || !bytes.Equal(want.Body, p.Body) {
 		return View{}, ErrMismatch
 	}
-	view := View{Title: v.labels["batch"], Warnings: []lang.Text{v.labels["warning.batch"]}}
+	view := View{Title: messages.Lookup("batch"), Warnings: []lang.Text{messages.Lookup("warning.batch")}}
 	previous := map[string]string{}
 	add := func(key, value string) { // a row applies until another with its label follows
 		if previous[key] != value {
@@ -88,20 +88,21 @@ func (v *Viewer) batch(p Payload) (View, error) {
 		row := v.row("request", name(q.Holder)+" · "+name(q.Item))
 		line := func(t lang.Text) { row.Value.ZH, row.Value.EN = row.Value.ZH+"\n"+t.ZH, row.Value.EN+"\n"+t.EN }
 		if q.SubjectName != "" {
-			line(v.format("batch.name", Visible(q.SubjectName)))
+			line(messages.Text("batch.name", Visible(q.SubjectName)))
 		}
 		for _, w := range q.Views {
-			line(v.format("batch."+w.Mode.String(), Visible(strings.TrimSpace(name(w.Field)+" "+w.Predicate))))
+			line(messages.Text("batch."+w.Mode.String(), Visible(strings.TrimSpace(name(w.Field)+" "+w.Predicate))))
 		}
 		for _, param := range slices.Sorted(maps.Keys(q.Params)) {
-			line(v.format("batch.param", Visible(q.Params[param]), Visible(param)))
+			line(messages.Text("batch.param", Visible(q.Params[param]), Visible(param)))
 		}
 		view.Rows = append(view.Rows, row)
 	}
-	view.Rows = append(view.Rows, operatorRow(v.labels["row.operator"], string(b.Operator), b.Requester, p.Names))
+	view.Rows = append(view.Rows, operatorRow(messages.Lookup("row.operator"), string(b.Operator), b.Requester,
+		p.Names))
 	if b.Supervisor != "" {
 		view.Rows = append(view.Rows,
-			operatorRow(v.labels["row.supervisor"], string(b.Supervisor), b.Requester, p.Names))
+			operatorRow(messages.Lookup("row.supervisor"), string(b.Supervisor), b.Requester, p.Names))
 	}
 	view.Rows = append(view.Rows, v.signerRow(b.By, b.At, p.Names), v.department(b.Requester, p.Names),
 		v.row("origin", b.Ledger))
@@ -134,7 +135,7 @@ func (v *Viewer) inquiry(p Payload) (View, error) {
 	if err != nil {
 		return View{}, ErrMalformed
 	}
-	return View{Title: v.labels["inquiry"], Warnings: []lang.Text{v.labels["warning.inquiry"]},
+	return View{Title: messages.Lookup("inquiry"), Warnings: []lang.Text{messages.Lookup("warning.inquiry")},
 		Rows: []Row{v.row("subject", m[4]), v.row("expires", expires.In(exchange.Zone()).Format(time.DateTime)),
 			v.department(exchange.Dept(m[2]), p.Names), v.row("origin", m[1])}}, nil
 }

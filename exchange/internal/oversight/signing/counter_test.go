@@ -70,7 +70,7 @@ var sampleLogin = "ledger: l\ncentre: renshe\nexpires: 2026-01-01T00:00:00Z\nran
 
 func TestCounterPayloadsAreShownInFull(t *testing.T) {
 	t.Parallel()
-	viewer, q := must(NewViewer(gm.Emmansun())), sampleQuestion()
+	viewer, q := NewViewer(gm.Emmansun()), sampleQuestion()
 	good := batchOf(q.BatchLeaf())
 	text := english(must(viewer.View(good, "")))
 	for _, want := range []string{"〖Tax office〗 (shuiwu)", "tax/income", "A-1", "2025", q.Subject.ID,
@@ -97,7 +97,7 @@ func FuzzCounterPayloads(f *testing.F) {
 	f.Add(sampleQuestion().BatchLeaf())
 	f.Add(sampleMatch().Statement("op-1", time.Now()))
 	f.Add([]byte(sampleLogin + "subject: 1\n"))
-	viewer := must(NewViewer(gm.Emmansun()))
+	viewer := NewViewer(gm.Emmansun())
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		for _, p := range []Payload{batchOf(raw), {InquiryDomain, raw, nil, nil}, {exchange.DomainBatch, nil, raw, nil},
 			{exchange.DomainStatement, raw, nil, nil}} {

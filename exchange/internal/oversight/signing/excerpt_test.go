@@ -12,10 +12,7 @@ import (
 
 func TestSignerSeesWhatTheRootCovers(t *testing.T) {
 	e := gm.Emmansun()
-	viewer, err := NewViewer(e)
-	if err != nil {
-		t.Fatal(err)
-	}
+	viewer := NewViewer(e)
 	s := Statement{Kind: KindVerdict, Origin: "ledger", Department: "zhujian",
 		Fields: []Field{{"review", "01"}, {"verdict", "misuse"}, {"reason", "a reason"}},
 		Split:  NewSplit(map[exchange.Dept][]uint64{"minzheng": {4, 5}, "gongan": {7}})}

@@ -39,21 +39,22 @@ func (v *Viewer) match(p Payload) (View, error) {
 		return View{}, ErrMalformed
 	}
 	name := func(label, kind string, code any) Row {
-		return Row{Label: v.labels[label], Value: p.Names.text(kind, fmt.Sprint(code))}
+		return Row{Label: messages.Lookup(label), Value: p.Names.text(kind, fmt.Sprint(code))}
 	}
-	return View{Title: v.labels["match"], Warnings: []lang.Text{v.format("warning.match", people)}, Rows: []Row{
-		v.row("people", fmt.Sprint(people)),
-		name("field.holder", "dept", s.Holder),
-		name("row.item", "item", s.Item),
-		name("row.purpose", "purpose", s.Purpose),
-		name("row.matter", "matter", s.Matter),
-		v.row("case", string(s.Case)),
-		name("row.operator", "operator", s.Operator),
-		name("row.supervisor", "operator", s.Supervisor),
-		v.row("roll", m.Roll),
-		v.row("duty", m.Authority),
-		v.signerRow(s.SignedBy, s.SignedAt, p.Names),
-		v.department(m.Requester, p.Names),
-		v.row("origin", m.Ledger),
-	}}, nil
+	return View{Title: messages.Lookup("match"), Warnings: []lang.Text{messages.Text("warning.match", people)},
+		Rows: []Row{
+			v.row("people", fmt.Sprint(people)),
+			name("field.holder", "dept", s.Holder),
+			name("row.item", "item", s.Item),
+			name("row.purpose", "purpose", s.Purpose),
+			name("row.matter", "matter", s.Matter),
+			v.row("case", string(s.Case)),
+			name("row.operator", "operator", s.Operator),
+			name("row.supervisor", "operator", s.Supervisor),
+			v.row("roll", m.Roll),
+			v.row("duty", m.Authority),
+			v.signerRow(s.SignedBy, s.SignedAt, p.Names),
+			v.department(m.Requester, p.Names),
+			v.row("origin", m.Ledger),
+		}}, nil
 }

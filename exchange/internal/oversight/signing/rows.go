@@ -84,7 +84,7 @@ func operatorRow(label lang.Text, list string, own exchange.Dept, names Names) R
 }
 
 func (v *Viewer) signerRow(by exchange.Operator, at time.Time, names Names) Row {
-	row := operatorRow(v.labels["row.signer"], string(by), "", names)
+	row := operatorRow(messages.Lookup("row.signer"), string(by), "", names)
 	when := " · " + at.In(exchange.Zone()).Format(time.DateTime)
 	row.Value.ZH += when
 	row.Value.EN += when
@@ -107,5 +107,5 @@ func (v *Viewer) entriesRow(label lang.Text, ranges string) Row {
 		count += last - first + 1
 		least = last + 1
 	}
-	return Row{Label: label, Value: v.format("entries", count), Detail: ranges}
+	return Row{Label: label, Value: messages.Text("entries", count), Detail: ranges}
 }

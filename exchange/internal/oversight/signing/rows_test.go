@@ -13,7 +13,7 @@ func TestVerdictHasNamesAndCounts(t *testing.T) {
 	p := Statement{Kind: KindVerdict, Origin: "o", Department: "zhujian",
 		Fields: []Field{{"operator", "zhujian/op-1, renshe/op-1"}, {"entries", "40-45, 51"}, {"entries", "9, 9"}},
 		Split:  NewSplit(map[exchange.Dept][]uint64{"minzheng": {40, 51}})}.Payload(gm.Emmansun())
-	bare := must(must(NewViewer(gm.Emmansun())).View(p, ""))
+	bare := must(NewViewer(gm.Emmansun()).View(p, ""))
 	depts := map[exchange.Dept]lang.Text{"zhujian": {EN: "Housing"}, "minzheng": {EN: "Civil"}}
 	p.Names = p.Names.With(bare, func(d exchange.Dept) lang.Text { return depts[d] },
 		func(exchange.Operator) string { return "王敏" })
@@ -28,7 +28,7 @@ func TestOnlyAConfirmedVersionMayBeFolded(t *testing.T) {
 	p := bundleOf("rules", map[string][]byte{"a.yaml": []byte(sampleRule)},
 		map[string][]byte{"a.yaml": ruleWith("P30D", "P9D")}, me)
 	for key, want := range map[string]bool{me.Key: true, newOfficer("b").Key: false} {
-		if got := must(must(NewViewer(gm.Emmansun())).View(p, key)).Confirmed; got != want {
+		if got := must(NewViewer(gm.Emmansun()).View(p, key)).Confirmed; got != want {
 			t.Errorf("Confirmed is %t, want %t", got, want)
 		}
 	}

@@ -45,7 +45,7 @@ type narrator struct{ zh, en wording }
 
 func (v *Viewer) narrator(names Names) narrator {
 	law := profile.CN() // the page's own copy: with the node's, it could understate a rule's limits
-	return narrator{zh: wording{lang.ZH, v.labels, names, law}, en: wording{lang.EN, v.labels, names, law}}
+	return narrator{zh: wording{lang.ZH, names, law}, en: wording{lang.EN, names, law}}
 }
 
 func narrate[T any](n narrator, write func(wording, T) []string, subject T) (p passage) {
@@ -101,7 +101,7 @@ func (n narrator) people(before, after map[string][]authority.Ticket) (sections 
 		was := narrate(n, wording.person, before[id])
 		is := narrate(n, wording.person, after[id])
 		if slices.Equal(was, is) && !slices.Equal(before[id], after[id]) { // only the salt differs
-			is = append(is, n.zh.labels["ticket.anew"])
+			is = append(is, messages.Lookup("ticket.anew"))
 		}
 		sections = append(sections, compareSentences(was, is))
 	}

@@ -47,7 +47,7 @@ func bundleOf(kind rule.Kind, last, next map[string][]byte, by officer) Payload 
 }
 
 func sectionsOf(p Payload, key string) []Section {
-	return must(must(NewViewer(gm.Emmansun())).View(p, key)).Sections
+	return must(NewViewer(gm.Emmansun()).View(p, key)).Sections
 }
 
 func sentences(sections []Section, l lang.Language) string {
@@ -109,7 +109,7 @@ func mutate(t *testing.T, path string, v reflect.Value, check func(path string))
 
 func wantsEveryField[T any](t *testing.T, write func(wording, T) []string, sample T, withoutEffect ...string) {
 	t.Helper()
-	n := must(NewViewer(gm.Emmansun())).narrator(nil)
+	n := NewViewer(gm.Emmansun()).narrator(nil)
 	for _, w := range []wording{n.zh, n.en} {
 		before := write(w, sample)
 		if text := strings.Join(before, "\n"); strings.Contains(text, "%!") {
@@ -208,7 +208,7 @@ func FuzzNames(f *testing.F) {
 
 // FuzzSentences starts from the demo's files.
 func FuzzSentences(f *testing.F) {
-	n := must(NewViewer(gm.Emmansun())).narrator(nil)
+	n := NewViewer(gm.Emmansun()).narrator(nil)
 	for _, path := range must(filepath.Glob("../../demo/*/*/*.yaml")) {
 		kind := rule.Kind(filepath.Base(filepath.Dir(filepath.Dir(path))))
 		if filepath.Base(path) == rule.RestrictionsFile {
@@ -239,7 +239,7 @@ func TestChangesComeFirstAmongManyRules(t *testing.T) {
 	next["100.yaml"] = ruleWith("sample", "rule-100 # a comment")
 	next["400.yaml"] = []byte(strings.Replace(string(last["400.yaml"]), "P30D", "P9Y", 1))
 	delete(next, "450.yaml")
-	sections := must(must(NewViewer(gm.Emmansun())).narrator(nil).files(rule.KindRules, last, next))
+	sections := must(NewViewer(gm.Emmansun()).narrator(nil).files(rule.KindRules, last, next))
 	wantsOps := func(want ...Op) {
 		for i, s := range sections {
 			if op := want[min(i, len(want)-1)]; s.Op != op {

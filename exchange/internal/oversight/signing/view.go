@@ -19,6 +19,8 @@ import (
 //go:embed i18n
 var i18n embed.FS
 
+var messages = lang.Load(i18n)
+
 // Reasons for which a payload cannot be shown, and so must not be signed.
 var (
 	ErrDomain    = errors.New("the payload is of an unknown kind")
@@ -54,14 +56,10 @@ type Row struct {
 // A Viewer renders payloads.
 type Viewer struct {
 	engine gm.Engine
-	labels lang.Catalogue
 }
 
 // NewViewer returns a Viewer that hashes and verifies with e.
-func NewViewer(e gm.Engine) (*Viewer, error) {
-	labels, err := lang.Load(i18n, "i18n")
-	return &Viewer{engine: e, labels: labels}, err
-}
+func NewViewer(e gm.Engine) *Viewer { return &Viewer{engine: e} }
 
 // View renders a payload from the bytes that would be signed, and from attachments that match their hashes in those
 // bytes. key is the public key of an officer who does not trust the node: the view then warns of an earlier version
@@ -93,8 +91,8 @@ func (v *Viewer) statement(p Payload, body []byte) (View, error) {
 		return View{}, ErrMismatch
 	}
 	view := View{Title: v.label("kind.", s.Kind)}
-	if _, known := v.labels["kind."+s.Kind]; !known {
-		view.Warnings = append(view.Warnings, v.labels["warning.kind"])
+	if !messages.Has("kind." + s.Kind) {
+		view.Warnings = append(view.Warnings, messages.Lookup("warning.kind"))
 	}
 	for _, f := range s.Fields {
 		row := Row{Label: v.label("field.", f.Name), Value: literal(f.Value)}
@@ -115,8 +113,8 @@ func (v *Viewer) statement(p Payload, body []byte) (View, error) {
 		view.Rows = append(view.Rows, row)
 	}
 	for _, x := range s.Excerpts() {
-		view.Rows = append(view.Rows, departmentRow(v.labels["field.holder"], x.Holder, p.Names),
-			v.entriesRow(v.labels["row.held-entries"], Ranges(x.Entries)))
+		view.Rows = append(view.Rows, departmentRow(messages.Lookup("field.holder"), x.Holder, p.Names),
+			v.entriesRow(messages.Lookup("row.held-entries"), Ranges(x.Entries)))
 	}
 	view.Rows = append(view.Rows, v.department(s.Department, p.Names), v.row("origin", s.Origin))
 	return view, nil
@@ -124,23 +122,18 @@ func (v *Viewer) statement(p Payload, body []byte) (View, error) {
 
 // label translates a name. An unknown name is quoted, so that it cannot pass for a translation.
 func (v *Viewer) label(prefix, name string) lang.Text {
-	if text, known := v.labels[prefix+name]; known {
-		return text
+	if messages.Has(prefix + name) {
+		return messages.Lookup(prefix + name)
 	}
 	return literal(`"` + name + `"`)
 }
 
 func (v *Viewer) row(key, value string) Row {
-	return Row{Label: v.labels["row."+key], Value: literal(value)}
+	return Row{Label: messages.Lookup("row." + key), Value: literal(value)}
 }
 
 func (v *Viewer) department(d exchange.Dept, names Names) Row {
-	return departmentRow(v.labels["row.department"], d, names)
-}
-
-func (v *Viewer) format(key string, args ...any) lang.Text {
-	text := v.labels[key]
-	return lang.Text{ZH: fmt.Sprintf(text.ZH, args...), EN: fmt.Sprintf(text.EN, args...)}
+	return departmentRow(messages.Lookup("row.department"), d, names)
 }
 
 func literal(s string) lang.Text {

@@ -36,7 +36,7 @@ func english(v View) string {
 }
 
 func view(p Payload, key string) (string, error) {
-	v, err := must(NewViewer(gm.Emmansun())).View(p, key)
+	v, err := NewViewer(gm.Emmansun()).View(p, key)
 	return english(v), err
 }
 
@@ -129,7 +129,7 @@ func TestRosterNamesEverybody(t *testing.T) {
 		"reinstates them: suspended", "not reinstates them: stays", "# added joins\nadded May act as case_handler",
 		"# changed suspended", "# kept stays")
 
-	shown := must(must(NewViewer(gm.Emmansun())).View(must(NewBundlePayload(manifest, change)), me.Key))
+	shown := must(NewViewer(gm.Emmansun()).View(must(NewBundlePayload(manifest, change)), me.Key))
 	if f := shown.Files[0]; !f.Roster || !strings.HasPrefix(f.Text.ZH, "joins  角色代码：case_handler\n") ||
 		slices.ContainsFunc(f.Diff, func(l Line) bool { return strings.Contains(l.Text.ZH, "role") }) {
 		t.Errorf("the roster in Chinese: %+v", f)
@@ -191,7 +191,7 @@ func FuzzView(f *testing.F) {
 	change.Tickets = before
 	f.Add(rule.DomainBundle, manifest, must(NewBundlePayload(manifest, change)).Attachment)
 	f.Add(Domain, Statement{Fields: []Field{{"reason", "x"}}}.Encode(), []byte(nil))
-	viewer := must(NewViewer(gm.Emmansun()))
+	viewer := NewViewer(gm.Emmansun())
 	f.Fuzz(func(t *testing.T, domain string, body, attachment []byte) {
 		v, err := viewer.View(Payload{Domain: domain, Body: body, Attachment: attachment}, "")
 		if text := english(v); err == nil && Visible(text) != text {

@@ -2,7 +2,6 @@ package signing
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -21,13 +20,15 @@ import (
 // content alone.
 type wording struct {
 	language lang.Language
-	labels   lang.Catalogue
 	names    Names
 	law      profile.Profile
 }
 
 func (w wording) text(key string, args ...any) string {
-	return fmt.Sprintf(w.labels[key].In(w.language), args...)
+	if !messages.Has(key) { // it may end in a value from the payload, which must not pass for a sentence
+		return ""
+	}
+	return messages.Format(w.language, key, args...)
 }
 
 // clause returns a further line of a sentence, or "" unless it applies.

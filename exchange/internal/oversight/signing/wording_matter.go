@@ -130,7 +130,7 @@ func (w wording) view(item exchange.Item, v exchange.View) string {
 }
 
 func (w wording) period(value string) string {
-	if text, known := w.labels["period="+value]; known {
+	if text := messages.Lookup("period=" + value); text.EN != "" {
 		return text.In(w.language)
 	}
 	if count, relative := strings.CutPrefix(value, "last-"); relative {

@@ -269,7 +269,8 @@ func fixed(e ast.Expr, name *ast.Ident) bool {
 		if strings.HasPrefix(callee(e), "sync.OnceValue") {
 			return strings.HasPrefix(name.Name, "embedded")
 		}
-		return slices.Contains([]string{"errors.New", "fmt.Errorf", "regexp.MustCompile", "strings.NewReplacer"}, callee(e))
+		return slices.Contains([]string{"errors.New", "fmt.Errorf", "regexp.MustCompile", "strings.NewReplacer",
+			"lang.Load"}, callee(e))
 	case *ast.CompositeLit:
 		return !name.IsExported()
 	case *ast.UnaryExpr: // an error value with fields, known by its address

@@ -48,7 +48,7 @@ func Synopsis(cmd *cobra.Command) string {
 func Description(l *Locale, cmd *cobra.Command) string {
 	paragraphs := strings.Split(strings.TrimSpace(cmp.Or(cmd.Long, cmd.Short)), "\n\n")
 	for i, paragraph := range paragraphs {
-		paragraphs[i] = cmp.Or(l.messages[strings.Join(strings.Fields(paragraph), " ")].ZH, paragraph)
+		paragraphs[i] = cmp.Or(l.messages().Lookup(strings.Join(strings.Fields(paragraph), " ")).ZH, paragraph)
 	}
 	return strings.Join(paragraphs, "\n\n")
 }

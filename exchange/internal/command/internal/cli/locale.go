@@ -5,29 +5,23 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"maps"
-	"path"
 
 	"github.com/spf13/cobra"
 
-	"xinqiao/exchange/internal/supply/source"
 	"xinqiao/exchange/lang"
 )
 
 // Locale is the value of --lang. Without the flag or a default, the program's own texts are in English, and content
 // (node responses, rule explanations, diagnoses and the demo) is in Chinese.
 type Locale struct {
-	code       string
-	flag       string // code, if it is from the command line
-	catalogues fs.FS
-	messages   lang.Catalogue // chinese while the language is zh, and otherwise nil
-	chinese    lang.Catalogue // loaded when it is first needed
+	code      string
+	flag      string // code, if it is from the command line
+	catalogue lang.Catalogue
 }
 
-// AddLanguageFlag adds --lang. Each file in catalogues is a zh-CN.json that maps keys to Chinese.
-func AddLanguageFlag(root *cobra.Command, catalogues fs.FS) {
-	root.PersistentFlags().Var(&Locale{catalogues: catalogues}, "lang",
+// AddLanguageFlag adds --lang. The catalogue's keys are the English texts.
+func AddLanguageFlag(root *cobra.Command, catalogue lang.Catalogue) {
+	root.PersistentFlags().Var(&Locale{catalogue: catalogue}, "lang",
 		"language: zh or en (default: XINQIAO_LANG or the terminal's locale; "+
 			"otherwise en, but zh for node responses, rules, doctor and demos)")
 }
@@ -52,42 +46,23 @@ func (l *Locale) Set(code string) error {
 		return errors.New("want zh or en")
 	}
 	l.flag = code
-	return l.Default(code)
+	l.code = code
+	return nil
 }
 
 // Default selects zh, en or "" for the output, as the environment does. It does not change a citizen's notice.
-func (l *Locale) Default(code string) error {
-	l.code = code
-	l.messages = nil
-	if code != "zh" {
-		return nil
+func (l *Locale) Default(code string) { l.code = code }
+
+// messages returns the message catalogue. English needs none, and so starts without reading it.
+func (l *Locale) messages() lang.Catalogue {
+	if l.code != "zh" {
+		return lang.Catalogue{}
 	}
-	var err error
-	if l.chinese == nil {
-		l.chinese, err = loadChinese(l.catalogues)
-	}
-	l.messages = l.chinese
-	return err
+	return l.catalogue
 }
 
-func loadChinese(catalogues fs.FS) (lang.Catalogue, error) {
-	all, err := lang.LoadTranslations(source.Translations(), "i18n")
-	if err != nil {
-		return nil, err
-	}
-	err = fs.WalkDir(catalogues, ".", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
-			return err
-		}
-		messages, err := lang.LoadTranslations(catalogues, path.Dir(name))
-		maps.Copy(all, messages)
-		return err
-	})
-	if err != nil {
-		return nil, err
-	}
-	return all, nil
-}
+// Language returns the language of the program's own messages.
+func (l *Locale) Language() lang.Language { return lang.Of(cmp.Or(l.code, "en")) }
 
 // Content returns the language of node responses, rule explanations, diagnoses and the demo.
 func (l *Locale) Content() lang.Language { return lang.Of(l.code) }
@@ -97,7 +72,7 @@ func (l *Locale) Content() lang.Language { return lang.Of(l.code) }
 func (l *Locale) Notice() lang.Language { return lang.Of(l.flag) }
 
 // Text translates a fixed text or a format string. Without a translation it stays in English.
-func (l *Locale) Text(english string) string { return cmp.Or(l.messages[english].ZH, english) }
+func (l *Locale) Text(english string) string { return cmp.Or(l.messages().Lookup(english).ZH, english) }
 
 // Printf is fmt.Fprintf with the format translated into the command's language.
 func Printf(cmd *cobra.Command, w io.Writer, format string, args ...any) (int, error) {
@@ -116,8 +91,8 @@ func Outf(cmd *cobra.Command, format string, args ...any) {
 
 // Sprintf is fmt.Sprintf with the format translated into the command's language.
 func Sprintf(cmd *cobra.Command, format string, args ...any) string {
-	if t, ok := LocaleOf(cmd).messages[format]; ok {
-		return fmt.Sprintf(t.ZH, args...)
+	if messages := LocaleOf(cmd).messages(); messages.Has(format) {
+		return messages.Format(lang.ZH, format, args...)
 	}
 	return fmt.Sprintf(format, args...) // passing format unchanged makes go vet check the callers
 }

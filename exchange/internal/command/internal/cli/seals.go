@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
 )
 
 // PrintSeals prints a row for each finding of a report, which may be nil.
@@ -14,10 +15,7 @@ func PrintSeals(cmd *cobra.Command, w io.Writer, report *exchange.SealReport) {
 		return
 	}
 	for _, f := range report.Findings {
-		text := f.EN
-		if LocaleOf(cmd).String() == "zh" {
-			text = f.ZH
-		}
+		text := lang.Text{ZH: f.ZH, EN: f.EN}.In(LocaleOf(cmd).Language())
 		if f.Field != "" {
 			text = string(f.Field) + ": " + text
 		}

@@ -11,6 +11,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/lang"
 )
 
 // Errorf is fmt.Errorf for an error that is translated when it is printed. The format is its key in the catalogue.
@@ -37,7 +38,7 @@ func ErrorText(l *Locale, err error) string {
 func (l *Locale) Translate(err error) string {
 	switch e := err.(type) {
 	case *exchange.Message:
-		return l.messages.Format(e.Key, e.Args, l.Translate)
+		return l.messages().Format(lang.ZH, e.Key, lang.TranslateErrors(e.Args, l.Translate)...)
 	case exitError:
 		return l.Translate(e.err)
 	case *hintError:
@@ -86,8 +87,8 @@ func pathError(e *fs.PathError) error {
 
 // Field translates a text in a node's response: by its key if it has one, and otherwise as a fixed text.
 func (l *Locale) Field(english string, key *exchange.Message) string {
-	if key != nil && l.messages[key.Key].ZH != "" {
-		return l.messages.Format(key.Key, key.Args, l.Translate)
+	if key != nil && l.messages().Has(key.Key) {
+		return l.Translate(key)
 	}
 	return l.Text(english)
 }

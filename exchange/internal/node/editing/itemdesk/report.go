@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"sync"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/oversight/offer"
@@ -17,18 +16,15 @@ import (
 
 const findingsShown = 20 // of each kind
 
-var embeddedTexts = sync.OnceValues(func() (lang.Catalogue, error) {
-	return lang.LoadTranslations(source.Translations(), "i18n")
-})
+var messages = lang.Load(source.Translations())
 
 // translate returns a text in both languages: by its key if it has one, and otherwise as a fixed text.
 func translate(english string, key *exchange.Message) lang.Text {
-	all, _ := embeddedTexts() // the file is embedded, and tested
 	if key == nil {
-		return lang.Text{ZH: cmp.Or(all[english].ZH, english), EN: english}
+		return lang.Text{ZH: cmp.Or(messages.Lookup(english).ZH, english), EN: english}
 	}
-	chinese := all.Format(key.Key, key.Args, func(err error) string { return TranslateError(err).ZH })
-	return lang.Text{ZH: chinese, EN: key.Error()}
+	args := lang.TranslateErrors(key.Args, func(err error) string { return TranslateError(err).ZH })
+	return lang.Text{ZH: messages.Format(lang.ZH, key.Key, args...), EN: key.Error()}
 }
 
 // TranslateError returns an error in both languages. It leaves out what has been put around the first message,
