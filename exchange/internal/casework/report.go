@@ -87,7 +87,6 @@ func (s *Service) Describe(ctx context.Context, r *casefile.Record, got *casefil
 	if err != nil {
 		return c, err
 	}
-	texts := remedies()
 	for i := range r.Needs {
 		n := &r.Needs[i]
 		spec := r.Spec(n.ID)
@@ -109,7 +108,7 @@ func (s *Service) Describe(ctx context.Context, r *casefile.Record, got *casefil
 			Step:     spec.Step, Holder: n.Holder, Item: spec.Item, Status: n.Status, Cause: string(n.Cause),
 			Reason: n.Reason, Exchange: n.Exchange, Answer: got.Of(n), Ends: r.NeedExpiry(&r.Needs[i])}
 		if r.State != cases.Closed {
-			out.Remedy = remedyFor(n.Cause, texts, law, l)
+			out.Remedy = remedyFor(n.Cause, law, l)
 		}
 		if n.Holder == "" {
 			out.Holders = spec.Holders
