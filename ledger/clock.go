@@ -69,7 +69,7 @@ func (s *State) witness(first Entry) int64 {
 	if first.Kind != KindClock {
 		return 0
 	}
-	if result, _ := s.judge(first); result != Committed {
+	if result, _ := s.evaluate(first); result != Committed {
 		return 0
 	}
 	at, _ := s.quorumTime(first.Clock)
@@ -177,7 +177,7 @@ func (l *Ledger) checkClock(f *parsedFrame, now time.Time, mayBeLate bool) error
 	var proof *clockProof
 	result := Committed
 	if first.Kind == KindClock {
-		result, _ = l.state.judge(first)
+		result, _ = l.state.evaluate(first)
 		proof = l.state.clockProof(first.Clock)
 	}
 	l.mu.Unlock()

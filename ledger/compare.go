@@ -437,7 +437,7 @@ func (l *Ledger) CompareLoop(ctx context.Context, from Heads) {
 		case <-tick:
 			tick = onWholeSecond(compareEvery)
 		}
-		l.lookAgain(ctx)
+		l.recheckHeads(ctx)
 		if l.cfg.Clock().Sub(current).Abs() < bystanderEvery-compareEvery/2 && l.Bystander(l.cfg.Self) {
 			continue
 		}
@@ -474,8 +474,8 @@ func (l *Ledger) comparedWith() []exchange.Dept {
 	return slices.DeleteFunc(list, func(d exchange.Dept) bool { return d == l.cfg.Self && !l.fenced() })
 }
 
-// lookAgain weighs the heads that this node has caught up with.
-func (l *Ledger) lookAgain(ctx context.Context) {
+// recheckHeads weighs the heads that this node has caught up with.
+func (l *Ledger) recheckHeads(ctx context.Context) {
 	var reached []checkpoint.Note
 	l.mu.Lock()
 	l.heads.waiting = slices.DeleteFunc(l.heads.waiting, func(n checkpoint.Note) bool {

@@ -69,7 +69,7 @@ func TestEvidenceIsWrittenAgain(t *testing.T) {
 			t.Errorf("%+v, %d files", s, len(kept.drawer))
 		}
 		for range 3 {
-			n.lookAgain(t.Context())
+			n.recheckHeads(t.Context())
 		}
 		if got := kept.convicts(t); !slices.Equal(got, []exchange.Dept{"renshe"}) || kept.tries != 2 {
 			t.Errorf("convicted %v after %d tries", got, kept.tries)
@@ -169,7 +169,7 @@ func TestForkOfTheFuture(t *testing.T) {
 		}
 		w.setCut("gongan", false)
 		w.settle()
-		n.lookAgain(t.Context())
+		n.recheckHeads(t.Context())
 		if s := n.Stats(); s.Convicted != 1 || n.Halted() != nil {
 			t.Errorf("%+v, %v", s, n.Halted())
 		}
@@ -356,7 +356,7 @@ func TestNobodyShieldsAnother(t *testing.T) {
 		}
 		w.setCut("gongan", false)
 		w.settle()
-		n.lookAgain(t.Context())
+		n.recheckHeads(t.Context())
 		head := n.headOf(t, n.Size())
 		n.weigh(t.Context(), parsed(t, w.note(t, head, "minzheng")))
 		n.weigh(t.Context(), parsed(t, w.note(t, otherRoot(head), "minzheng")))

@@ -9,7 +9,7 @@ import (
 	"xinqiao/exchange"
 )
 
-// dailyCounts holds each department's count for MaxDaily.
+// dailyCounts holds each department's count for maxDaily.
 type dailyCounts map[exchange.Dept]daily
 
 // add counts a new authority record or case. The order of calls does not matter.

@@ -8,8 +8,8 @@ import (
 	"xinqiao/exchange"
 )
 
-// DomainDenials is that of the chain over summarised denials.
-const DomainDenials = "xinqiao/denials/v1"
+// domainDenials is that of the chain over summarised denials.
+const domainDenials = "xinqiao/denials/v1"
 
 // Denials sums up what its author, a holder, has denied to one requester within
 // a time beyond what it records one by one: a flood of requests that come to
@@ -25,7 +25,7 @@ type Denials struct {
 // ChainDenial returns the chain with one more denied request, which its digest
 // names as an access names it. The chain of none is zero.
 func ChainDenial(e gm.Engine, chain, request gm.Digest) gm.Digest {
-	return e.Sum(gm.Preimage(DomainDenials, append(chain[:], request[:]...)))
+	return e.Sum(gm.Preimage(domainDenials, append(chain[:], request[:]...)))
 }
 
 func (d *Denials) check(author exchange.Dept) error {

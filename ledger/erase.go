@@ -86,9 +86,9 @@ func (e *Erase) check() error {
 	return nil
 }
 
-// judgeErase asks whether author may have the detail erased: a party of the access,
+// evaluateErase asks whether author may have the detail erased: a party of the access,
 // or the authority. Twice does nothing, and is said to.
-func (s *State) judgeErase(author exchange.Dept, e *Erase) (Result, Slot) {
+func (s *State) evaluateErase(author exchange.Dept, e *Erase) (Result, Slot) {
 	access, _, err := s.placed(e.Holder, e.Entry)
 	by, errBy := s.erasedBy(e.of())
 	s.broken = errors.Join(s.broken, err, errBy)

@@ -294,7 +294,7 @@ func (c *FactChange) check() error {
 		// A department whose certificates do not decode could never write again;
 		// for the authority nobody could mend that.
 		certs, err := DecodeCerts(c.Content)
-		if err != nil || len(certs.Sign) == 0 || len(certs.Earlier) > MaxEarlierCerts {
+		if err != nil || len(certs.Sign) == 0 || len(certs.Earlier) > maxEarlierCerts {
 			return bad("the content is not a department's certificates")
 		}
 	}
@@ -461,14 +461,14 @@ type CertPair struct {
 	Enc  []byte `cbor:"2,keyasint"`
 }
 
-// MaxEarlierCerts bounds Certs.Earlier.
-const MaxEarlierCerts = 16
+// maxEarlierCerts bounds Certs.Earlier.
+const maxEarlierCerts = 16
 
 // Renew returns the certificates that follow c without a break. The oldest pair
 // goes when there are too many, and with it whatever still rests on it.
 func (c Certs) Renew(next CertPair) Certs {
 	earlier := c.Pairs()
-	return Certs{Sign: next.Sign, Enc: next.Enc, Earlier: earlier[:min(len(earlier), MaxEarlierCerts)]}
+	return Certs{Sign: next.Sign, Enc: next.Enc, Earlier: earlier[:min(len(earlier), maxEarlierCerts)]}
 }
 
 // Pairs lists the pair in force and those before it, newest first.

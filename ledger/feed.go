@@ -12,8 +12,8 @@ import (
 	"xinqiao/ledger/merkle"
 )
 
-// Told is a leaf as Config.Verified is told of it.
-type Told struct {
+// VerifiedLeaf is a leaf as Config.Verified is told of it.
+type VerifiedLeaf struct {
 	Index uint64
 	Leaf  Leaf
 	Entry Entry
@@ -26,18 +26,18 @@ type feed struct {
 	verified uint64 // behind the newest leaf that was verified since the start
 }
 
-// maxTold bounds how many stored leaves are in memory at a time.
-const maxTold = 1024
+// maxUndelivered bounds how many stored leaves are in memory at a time.
+const maxUndelivered = 1024
 
-// tell hands a verified leaf to Config.Verified, unless earlier ones have to come first.
-func (l *Ledger) tell(n newLeaf) {
+// deliver hands a verified leaf to Config.Verified, unless earlier ones have to come first.
+func (l *Ledger) deliver(n newLeaf) {
 	if l.cfg.Verified == nil {
 		return
 	}
 	l.feeding.Lock()
 	defer l.feeding.Unlock()
 	if l.feed.verified = n.index + 1; l.feed.live {
-		l.cfg.Verified([]Told{{n.index, n.leaf, n.entry, n.hash}})
+		l.cfg.Verified([]VerifiedLeaf{{n.index, n.leaf, n.entry, n.hash}})
 	}
 }
 
@@ -70,14 +70,14 @@ func (l *Ledger) feedFrom(ctx context.Context, stored uint64) {
 	if l.cfg.Resume != nil {
 		again, at = l.cfg.Resume()
 	}
-	for indices := range slices.Chunk(again, maxTold) {
-		if !l.tellStored(ctx, indices) {
+	for indices := range slices.Chunk(again, maxUndelivered) {
+		if !l.deliverStored(ctx, indices) {
 			return
 		}
 	}
 	for half := at + (stored-min(at, stored))/2; ; {
 		l.feeding.Lock()
-		end := min(at+maxTold, max(stored, l.feed.verified))
+		end := min(at+maxUndelivered, max(stored, l.feed.verified))
 		l.feed.live = at >= end
 		l.feeding.Unlock()
 		if at >= end {
@@ -92,14 +92,15 @@ func (l *Ledger) feedFrom(ctx context.Context, stored uint64) {
 		for ; at < end; at++ {
 			indices = append(indices, at)
 		}
-		if !l.tellStored(ctx, indices) {
+		if !l.deliverStored(ctx, indices) {
 			return
 		}
 	}
 }
 
-// tellStored reports whether the feed may go on. A ledger that has halted stays up to be looked at, in the index too.
-func (l *Ledger) tellStored(ctx context.Context, indices []uint64) bool {
+// deliverStored reports whether the feed may go on. A ledger that has halted stays up to be looked at, in the index
+// too.
+func (l *Ledger) deliverStored(ctx context.Context, indices []uint64) bool {
 	select {
 	case <-l.stop:
 		return false
@@ -119,8 +120,8 @@ func (l *Ledger) tellStored(ctx context.Context, indices []uint64) bool {
 
 // readAll reads leaves on all cores, but those that lie in archives out of reach. With an error come the leaves
 // before the one that it is about.
-func (l *Ledger) readAll(indices []uint64) ([]Told, error) {
-	read, errs := make([]Told, len(indices)), make([]error, len(indices))
+func (l *Ledger) readAll(indices []uint64) ([]VerifiedLeaf, error) {
+	read, errs := make([]VerifiedLeaf, len(indices)), make([]error, len(indices))
 	stored := l.readRange(indices)
 	var readers sync.WaitGroup
 	cores := runtime.GOMAXPROCS(0)

@@ -23,7 +23,7 @@ func TestVerifiedIsToldOfEveryLeaf(t *testing.T) {
 			t.Fatal(err)
 		}
 		again := w.open("gongan", n.storage, func(c *Config) {
-			c.Verified = func(leaves []Told) {
+			c.Verified = func(leaves []VerifiedLeaf) {
 				if paused {
 					<-begin
 					paused = false
@@ -72,7 +72,7 @@ func TestResumeAndRefeed(t *testing.T) {
 		kept, next := []uint64{1, 3}, stored-1
 		again := w.open("gongan", n.storage, func(c *Config) {
 			c.Resume = func() ([]uint64, uint64) { return kept, next }
-			c.Verified = func(leaves []Told) {
+			c.Verified = func(leaves []VerifiedLeaf) {
 				for _, l := range leaves {
 					told = append(told, l.Index)
 				}
@@ -115,7 +115,7 @@ func TestReplayReadsRanges(t *testing.T) {
 		}
 		counter := &leafCounter{Storage: n.storage}
 		again := w.open("gongan", n.storage, func(c *Config) {
-			c.Storage, c.Verified = counter, func(leaves []Told) { told += uint64(len(leaves)) }
+			c.Storage, c.Verified = counter, func(leaves []VerifiedLeaf) { told += uint64(len(leaves)) }
 		})
 		w.mu.Lock()
 		w.nodes["gongan"] = again

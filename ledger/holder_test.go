@@ -43,7 +43,7 @@ func (h *holder) pass() {
 func (h *holder) config(d exchange.Dept) func(*Config) {
 	return func(c *Config) {
 		if c.Self == d {
-			c.Verified = func([]Told) { h.pass() }
+			c.Verified = func([]VerifiedLeaf) { h.pass() }
 		}
 	}
 }

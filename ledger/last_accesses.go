@@ -9,7 +9,8 @@ type MonthlyTag struct {
 	Tag    Tag
 }
 
-// LastAccesses is LastAccess for many tags, in one read of the storage. It leaves out the tags without an access.
+// LastAccesses returns the index of each tag's latest access, in one read of the storage. It leaves out the tags
+// without an access.
 func (l *Ledger) LastAccesses(tags []MonthlyTag) (indices []uint64, err error) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()

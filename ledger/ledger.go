@@ -42,7 +42,7 @@ type Config struct {
 	// Verified is told of every leaf in order once its author's signature has been checked
 	// here: of one at a time, but after a restart of the stored ones first, many at a time, while the ledger
 	// already works. It may ask what was Erased and must not call back otherwise. It may be nil.
-	Verified func(leaves []Told)
+	Verified func(leaves []VerifiedLeaf)
 	// Resume says which stored leaves Verified is told of after a start: those in again, which ascend and are below
 	// next, and then all from next on. next must not exceed the stored size. If Resume is nil, all are told.
 	Resume func() (again []uint64, next uint64)

@@ -52,8 +52,8 @@ func (s *State) complete(c *FactChange) bool {
 		!slices.ContainsFunc(p.Children(), missing)
 }
 
-// DecodePart returns the part in a FactPart, or parts.ErrMissing for nil.
-func DecodePart(f *Fact) (parts.Part, error) {
+// decodePart returns the part in a FactPart, or parts.ErrMissing for nil.
+func decodePart(f *Fact) (parts.Part, error) {
 	if f == nil {
 		return parts.Part{}, parts.ErrMissing
 	}
@@ -65,7 +65,7 @@ func (v *View) PartSource() parts.Source {
 	if v.parts != nil && *v.parts != nil {
 		return *v.parts
 	}
-	return func(d gm.Digest) (parts.Part, error) { return DecodePart(v.immutable(FactPart, PartKey(d))) }
+	return func(d gm.Digest) (parts.Part, error) { return decodePart(v.immutable(FactPart, PartKey(d))) }
 }
 
 // WithParts returns a view of the past that takes its parts from src. A nil source changes nothing.
@@ -98,7 +98,7 @@ func (l *Ledger) ProvingParts(read func(parts.Source) error) ([]uint64, error) {
 		if f != nil {
 			indices[f.Version-1] = true
 		}
-		return DecodePart(f)
+		return decodePart(f)
 	})
 	return slices.Sorted(maps.Keys(indices)), err
 }

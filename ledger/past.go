@@ -21,10 +21,10 @@ type Named struct {
 // NamedOf returns the reference to f for Body.Beside.
 func NamedOf(f *Fact) Named { return Named{Type: f.Type, Key: f.Key, Version: f.Version} }
 
-// Grounds lists the versions that the decision of an access rested on, by its basis and its
+// Dependencies lists the versions that the decision of an access rested on, by its basis and its
 // detail: in order of the basis, then those beside it. A denial names what it likes, the
 // ledger compares nothing there: one that names another's facts is an error.
-func (a *Access) Grounds(b Body) ([]Named, error) {
+func (a *Access) Dependencies(b Body) ([]Named, error) {
 	var list []Named
 	for _, slot := range Slots() {
 		t, key := slotFact(slot, a.Holder, a.Requester)

@@ -20,7 +20,7 @@ const (
 	maxPerDay = 2048
 	// maxAnswers is how many answers a department may give, on average, to each fact that calls for one.
 	maxAnswers = 4
-	// maxDailyRecords replaces MaxDaily.
+	// maxDailyRecords replaces maxDaily.
 	maxDailyRecords = 1 << 21
 )
 
@@ -135,7 +135,7 @@ func (s *State) exceeded(author exchange.Dept, c *FactChange, now time.Time) (Qu
 
 // records returns the quota of a department's authority records and cases on a day.
 func (s *State) records(dept exchange.Dept, now time.Time) Quota {
-	q := Quota{Name: "daily-records", Limit: MaxDaily}
+	q := Quota{Name: "daily-records", Limit: maxDaily}
 	if s.hasLiveLimits() {
 		q.Limit = maxDailyRecords
 	}

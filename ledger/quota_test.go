@@ -35,7 +35,7 @@ func (s liveState) try(author exchange.Dept, c FactChange) string {
 		c.Key = fmt.Sprintf("%032x", s.size)
 		c.Action = Set
 	}
-	result, slot := s.judgeFact(author, &c)
+	result, slot := s.evaluateFact(author, &c)
 	if result != Committed {
 		if slot != SlotQuota {
 			s.t.Fatalf("%s by %s: %s by %s", c.Type, author, result, slot)

@@ -8,8 +8,8 @@ import (
 	"xinqiao/ledger/checkpoint"
 )
 
-// ErrCosigners reports that the members whose cosignatures RecordCheckpoint needs did not all respond.
-var ErrCosigners = errors.New("too few of the required members cosigned")
+// errCosigners reports that the members whose cosignatures RecordCheckpoint needs did not all respond.
+var errCosigners = errors.New("too few of the required members cosigned")
 
 // RecordCheckpoint appends a clock entry whose checkpoint satisfies accept, so that every replica keeps its
 // cosignatures. If the newest checkpoint does not, it asks every member again and waits for the slow ones.
@@ -31,7 +31,7 @@ func (l *Ledger) RecordCheckpoint(ctx context.Context, w Witnesses, accept func(
 			return err
 		}
 		if e, err = l.clockEntry(note); err != nil || !accept(e.Clock.Note) {
-			return errors.Join(ErrCosigners, err)
+			return errors.Join(errCosigners, err)
 		}
 	}
 	l.recording.Store(&e.ID)

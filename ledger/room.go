@@ -16,10 +16,10 @@ const (
 	maxReviews = 4
 	// maxWritten bounds the content of all that one department has written, in bytes.
 	maxWritten = 64 << 20
-	// MaxDaily bounds how many authority records and cases one department makes on a day. Of
+	// maxDaily bounds how many authority records and cases one department makes on a day. Of
 	// those there is one for each that a citizen has, so a number for good would one day end
 	// its work. FeatureLiveLimits raises it: see View.Records.
-	MaxDaily = 1 << 17
+	maxDaily = 1 << 17
 	// statusWindow is the time in which a department adds at most MaxCatalogueParts parts to its licence status list.
 	// The list is bounded by the rate, because a bound for good would one day keep it from revoking a licence.
 	statusWindow = 7 * 24 * time.Hour

@@ -25,26 +25,26 @@ func TestRoomBetween(t *testing.T) {
 	step := FactChange{Type: FactStep, Key: ID{1}.String(), Action: Set, Provider: "gongan", Grantee: "zhujian"}
 	for i := range maxBetween {
 		if i == maxBetween-1 {
-			if got, slot := s.judgeFact("gongan", &step); got != Committed {
+			if got, slot := s.evaluateFact("gongan", &step); got != Committed {
 				t.Fatalf("%v %v with room left", got, slot)
 			}
 		}
 		s.put(&Fact{Type: FactStep, Key: ID{2, byte(i >> 8), byte(i)}.String(), Provider: "gongan", Grantee: "zhujian", Author: "gongan"})
 	}
-	if got, slot := s.judgeFact("gongan", &step); got != Rejected || slot != SlotQuota {
+	if got, slot := s.evaluateFact("gongan", &step); got != Rejected || slot != SlotQuota {
 		t.Errorf("%v %v without room", got, slot)
 	}
 	for _, other := range []exchange.Dept{"zhujian", exchange.Authority} {
-		if got, _ := s.judgeFact(other, &step); got != Committed {
+		if got, _ := s.evaluateFact(other, &step); got != Committed {
 			t.Errorf("%s cannot write any more, either: %v", other, got)
 		}
 	}
 	step.Provider, step.Grantee = "zhujian", "gongan"
-	if got, _ := s.judgeFact("gongan", &step); got != Committed {
+	if got, _ := s.evaluateFact("gongan", &step); got != Committed {
 		t.Errorf("another pair is full, too: %v", got)
 	}
 	step.Grantee = "nobody"
-	if got, slot := s.judgeFact("zhujian", &step); got != Rejected || slot != SlotRights {
+	if got, slot := s.evaluateFact("zhujian", &step); got != Rejected || slot != SlotRights {
 		t.Errorf("%v %v with a department that there is not", got, slot)
 	}
 }
@@ -65,7 +65,7 @@ func TestFullRoomsCostNothing(t *testing.T) {
 			author = "gongan"
 		}
 		c := FactChange{Type: typ, Key: ID{1}.String(), Action: Set, Provider: "gongan", Grantee: "zhujian"}
-		if got, slot := s.judgeFact(author, &c); got != Committed {
+		if got, slot := s.evaluateFact(author, &c); got != Committed {
 			t.Errorf("%s: %v %v", typ, got, slot)
 		}
 	}
@@ -80,7 +80,7 @@ func TestReviewsOfWhatWas(t *testing.T) {
 	write := func(author exchange.Dept) (n int) {
 		for ; n < 100; n++ {
 			review.Key = ID{3, byte(len(s.facts[FactReview]))}.String()
-			if got, slot := s.judgeFact(author, &review); got != Committed {
+			if got, slot := s.evaluateFact(author, &review); got != Committed {
 				if got != Rejected || slot != SlotQuota {
 					t.Errorf("%v %v", got, slot)
 				}
@@ -115,11 +115,11 @@ func TestUnreviewedEmergencies(t *testing.T) {
 	for i := range maxBetween {
 		s.put(&Fact{Type: FactEmergency, Key: fmt.Sprint(i), Provider: "gongan", Grantee: "zhujian", Author: "zhujian"})
 	}
-	if got, slot := s.judgeFact("zhujian", &c); got != Rejected || slot != SlotQuota {
+	if got, slot := s.evaluateFact("zhujian", &c); got != Rejected || slot != SlotQuota {
 		t.Errorf("%v %v", got, slot)
 	}
 	s.put(&Fact{Type: FactReview, Key: "r", Provider: "gongan", Grantee: "zhujian", Author: "gongan"})
-	if got, slot := s.judgeFact("zhujian", &c); got != Committed {
+	if got, slot := s.evaluateFact("zhujian", &c); got != Committed {
 		t.Errorf("%v %v after a review", got, slot)
 	}
 }
@@ -138,7 +138,7 @@ func TestOneMembersContent(t *testing.T) {
 	for i := range 60 * maxBetween {
 		c.Type, c.Key = []FactType{FactGrant, FactStep}[i%2], ID{4, byte(i >> 16), byte(i >> 8), byte(i)}.String()
 		c.Provider, c.Grantee = "gongan", exchange.Dept(others[i%60])
-		if got, _ := s.judgeFact("gongan", &c); got == Committed {
+		if got, _ := s.evaluateFact("gongan", &c); got == Committed {
 			bytes += len(c.Content)
 			s.put(&Fact{Type: c.Type, Key: c.Key, Provider: c.Provider, Grantee: c.Grantee, Author: "gongan", Content: c.Content, Active: true})
 		}
@@ -147,7 +147,7 @@ func TestOneMembersContent(t *testing.T) {
 		t.Errorf("%d MB by one member", bytes>>20)
 	}
 	c.Type, c.Key = FactStep, ID{5}.String()
-	if got, slot := s.judgeFact(c.Grantee, &c); got != Committed {
+	if got, slot := s.evaluateFact(c.Grantee, &c); got != Committed {
 		t.Errorf("the other party: %v %v", got, slot)
 	}
 }
@@ -160,9 +160,9 @@ func TestFloodOfRecords(t *testing.T) {
 	s := roomy("gongan", "zhujian", "minzheng")
 	s.time = 20_000*day + 5
 	c := FactChange{Type: FactAuthority, Key: ID{1}.String(), Action: Set, Provider: "gongan", Grantee: "zhujian"}
-	for i := range MaxDaily {
+	for i := range maxDaily {
 		c.Type = []FactType{FactAuthority, FactCase}[i%2]
-		if got, slot := s.judgeFact("zhujian", &c); got != Committed {
+		if got, slot := s.evaluateFact("zhujian", &c); got != Committed {
 			t.Fatalf("number %d: %v %v", i, got, slot)
 		}
 		at := time.UnixMilli(s.time)
@@ -178,7 +178,7 @@ func TestFloodOfRecords(t *testing.T) {
 		t.Helper()
 		c.Grantee = author
 		for _, c.Type = range []FactType{FactAuthority, FactCase} {
-			if got, slot := s.judgeFact(author, &c); got != want || want == Rejected && slot != SlotQuota {
+			if got, slot := s.evaluateFact(author, &c); got != want || want == Rejected && slot != SlotQuota {
 				t.Errorf("%s by %s: %v %v", c.Type, author, got, slot)
 			}
 		}
@@ -187,7 +187,7 @@ func TestFloodOfRecords(t *testing.T) {
 	refused("minzheng", Committed)
 	old := s.fact(FactAuthority, ID{2, 0, 0, 20}.String())
 	narrower := FactChange{Type: FactAuthority, Key: old.Key, Action: Set, Provider: "gongan", Grantee: "zhujian", MaxReads: 1, Content: old.wider()}
-	if got, slot := s.judgeFact("zhujian", &narrower); got != Committed {
+	if got, slot := s.evaluateFact("zhujian", &narrower); got != Committed {
 		t.Errorf("somebody's consent cannot be narrowed: %v %v", got, slot)
 	}
 	s.time += day
@@ -208,17 +208,17 @@ func TestStatusListIsBoundedByRate(t *testing.T) {
 		}
 		if n > 0 && n%MaxCatalogueParts == 0 {
 			s.time += statusWindow.Milliseconds() - 1
-			if got, slot := s.judgeFact("gongan", c); got != Rejected || slot != SlotQuota {
+			if got, slot := s.evaluateFact("gongan", c); got != Rejected || slot != SlotQuota {
 				t.Fatalf("%s too early: %v %v", c.Key, got, slot)
 			}
 			s.time++
 		}
-		if got, slot := s.judgeFact("gongan", c); got != Committed {
+		if got, slot := s.evaluateFact("gongan", c); got != Committed {
 			t.Fatalf("%s: %v %v", c.Key, got, slot)
 		}
 		s.put(&Fact{Type: c.Type, Key: c.Key, Active: true, Time: time.UnixMilli(s.time)})
 	}
-	if got, _ := s.judgeFact("gongan", part(parts+MaxCatalogueParts)); got != Rejected {
+	if got, _ := s.evaluateFact("gongan", part(parts+MaxCatalogueParts)); got != Rejected {
 		t.Errorf("a part far ahead: %v", got)
 	}
 	for _, past := range []bool{false, true} {

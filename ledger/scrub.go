@@ -50,7 +50,7 @@ func ScrubWith(ctx context.Context, cfg Config, scratch Scratch) (sound uint64, 
 		return 0, err
 	}
 	s := scrubber{Ledger: l, scratch: scratch}
-	if err := s.judgeAgain(ctx, at); err != nil {
+	if err := s.reevaluate(ctx, at); err != nil {
 		return l.verified, err
 	}
 	if got := (Position{at.Applied, l.state.size, l.state.time, l.state.witnessed}); got != at {
@@ -70,8 +70,8 @@ type scrubber struct {
 	scratch Scratch
 }
 
-// judgeAgain builds state and tree up from the stored leaves, rebuildStep of them at a time.
-func (s scrubber) judgeAgain(ctx context.Context, at Position) error {
+// reevaluate builds state and tree up from the stored leaves, rebuildStep of them at a time.
+func (s scrubber) reevaluate(ctx context.Context, at Position) error {
 	var r FrameRecord
 	var of gm.Digest
 	err := s.cfg.Storage.Leaves(0, at.Leaves, func(index uint64, b []byte) error {

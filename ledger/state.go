@@ -248,7 +248,7 @@ func renewal(old *Fact, c *FactChange) bool {
 func (s *State) place(f *parsedFrame, pos int, storedBack uint64) newLeaf {
 	e := f.entries[pos]
 	leaf := Leaf{Entry: f.raw[pos], Frame: f.hash, Pos: uint32(pos), Time: s.time}
-	leaf.Result, leaf.Slot = s.judge(e)
+	leaf.Result, leaf.Slot = s.evaluate(e)
 	if a := e.Access; a != nil {
 		leaf.Back = max(storedBack, s.back[tagKey{e.Author, a.Epoch, a.HolderTag}])
 	}
@@ -380,7 +380,7 @@ func (s *State) restore(index uint64, b []byte, r FrameRecord) (newLeaf, error) 
 		s.authors[entry.Author] = authorState{Seq: accepted.Seq, Last: leaf.Frame}
 	}
 	s.time = leaf.Time
-	if result, slot := s.judge(entry); result != leaf.Result || slot != leaf.Slot || s.backOf(entry) != leaf.Back {
+	if result, slot := s.evaluate(entry); result != leaf.Result || slot != leaf.Slot || s.backOf(entry) != leaf.Back {
 		return newLeaf{}, bad("the leaves before it give it another result")
 	}
 	n := newLeaf{index: index, leaf: leaf, bytes: b, entry: entry, entryHash: r.Leaves[leaf.Pos], frame: accepted}

@@ -80,7 +80,7 @@ func TestDailyCountsAreMigrated(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if made := MaxDaily - l.Stats().RecordsLeft; made != 4 {
+			if made := maxDaily - l.Stats().RecordsLeft; made != 4 {
 				t.Errorf("%s: %d consents and cases today, want 4", name, made)
 			}
 		}

@@ -13,7 +13,7 @@ import (
 // at is what the View takes for now. The access must be one that this ledger has; the View
 // may be kept.
 func (l *Ledger) Then(a *Access, b Body, at time.Time) (*View, error) {
-	named, err := a.Grounds(b)
+	named, err := a.Dependencies(b)
 	if err != nil {
 		return nil, err
 	}
@@ -74,7 +74,7 @@ func (s *State) urgent(a *Access, b Body) (list []*Fact) {
 // then, the one that had set it; of a roster that people were struck off also those back to
 // who was on it; and the emergencies that the decision had seen.
 func (l *Ledger) Proving(a *Access, b Body) ([]uint64, error) {
-	named, err := a.Grounds(b)
+	named, err := a.Dependencies(b)
 	if err != nil {
 		return nil, err
 	}

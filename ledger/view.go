@@ -156,14 +156,6 @@ func (l *Ledger) Lookup(author exchange.Dept, id ID) (index uint64, ok bool, err
 	return p.index, ok, err
 }
 
-// LastAccess returns the index of the newest applied access with a holder's tag. Leaf.Back leads to the earlier ones.
-func (l *Ledger) LastAccess(holder exchange.Dept, epoch string, tag Tag) (index uint64, ok bool, err error) {
-	l.mu.RLock()
-	defer l.mu.RUnlock()
-	n, err := l.state.last(tagKey{holder, epoch, tag})
-	return n - min(n, 1), n > 0, err
-}
-
 // Await blocks until this node has applied and itself verified the entry, and
 // returns its leaf: what the receiver of an answer does before it opens it. An
 // entry is refused once this node knows that the engines disagree about its signature.

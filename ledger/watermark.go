@@ -34,7 +34,7 @@ func (l *Ledger) verifyLoop() {
 				}
 			}
 			l.checkDate(item)
-			l.tell(item)
+			l.deliver(item)
 		}
 		if n > 0 {
 			l.mu.Lock()

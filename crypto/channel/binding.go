@@ -121,7 +121,7 @@ func (b *binding) check(raw []byte, role uint8, want string, answer gm.Digest) e
 	if err := canon.Unmarshal(raw, &p); err != nil || p.Suite != gm.Suite || len(p.Peer) > maxDept {
 		return malformed("channel binding")
 	}
-	id, err := b.endpoint.judgeOne(p.Chain, want)
+	id, err := b.endpoint.verifySigningCert(p.Chain, want)
 	if err != nil {
 		return err
 	}

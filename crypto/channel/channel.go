@@ -37,10 +37,10 @@ var (
 	ErrNotAdmitted = errors.New("the peer is not admitted")
 	// ErrRefused reports that the peer turned us away; its log says why.
 	ErrRefused = errors.New("the peer refused the connection: see the peer's log")
-	// ErrShed reports a peer that was cut off mid-handshake to make room for others.
-	ErrShed = errors.New("the peer kept us waiting too long while others waited")
-	// ErrTooMany reports a peer that has as many channels open as one department may.
-	ErrTooMany = errors.New("the peer has too many channels open")
+	// errShed reports a peer that was cut off mid-handshake to make room for others.
+	errShed = errors.New("the peer kept us waiting too long while others waited")
+	// errTooMany reports a peer that has as many channels open as one department may.
+	errTooMany = errors.New("the peer has too many channels open")
 )
 
 const (
@@ -179,9 +179,9 @@ func (e *Endpoint) verifyPair(certs [][]byte, verify func(leaf []byte, issuers [
 	return sign, enc, err
 }
 
-// judge decides about a peer's certificates; want is the department that it has
+// verifyPeer decides about a peer's certificates; want is the department that it has
 // to be, or empty.
-func (e *Endpoint) judge(certs [][]byte, want string) (cert.Identity, error) {
+func (e *Endpoint) verifyPeer(certs [][]byte, want string) (cert.Identity, error) {
 	if err := leavesOnly(certs); err != nil {
 		return cert.Identity{}, err
 	}
@@ -195,9 +195,9 @@ func (e *Endpoint) judge(certs [][]byte, want string) (cert.Identity, error) {
 	return id, e.admit(id)
 }
 
-// judgeOne is judge for TLS 1.3, where the signing certificate comes alone, as a
+// verifySigningCert is judge for TLS 1.3, where the signing certificate comes alone, as a
 // chain: the encryption key has no part in the channel.
-func (e *Endpoint) judgeOne(chain []byte, want string) (cert.Identity, error) {
+func (e *Endpoint) verifySigningCert(chain []byte, want string) (cert.Identity, error) {
 	found, err := e.recall(chain, nil, e.cfg.Clock())
 	id := found.id
 	switch {
@@ -303,7 +303,7 @@ func (e *Endpoint) handshake(a *attempt, dept string, dialing bool) (c *Conn, er
 			c, err = nil, fmt.Errorf("%w: the handshake failed", ErrProtocol)
 		}
 		if a.shed.Load() {
-			c, err = nil, ErrShed
+			c, err = nil, errShed
 		}
 	}()
 	if e.cfg.Mode == TLS13 {

@@ -76,9 +76,9 @@ func (s *connections) count(err error) {
 	switch {
 	case err == nil:
 		s.stats.OK++
-	case errors.Is(err, ErrShed):
+	case errors.Is(err, errShed):
 		s.stats.Shed++
-	case errors.Is(err, ErrTooMany):
+	case errors.Is(err, errTooMany):
 		s.stats.TooMany++
 	case errors.Is(err, ErrNotAdmitted):
 		s.stats.NotAdmitted++
@@ -110,7 +110,7 @@ func (e *Endpoint) room(dept string) error {
 	e.conns.mu.Lock()
 	defer e.conns.mu.Unlock()
 	if n := e.conns.accepted[dept]; n >= e.cfg.MaxPerPeer {
-		return fmt.Errorf("%w: %q has %d", ErrTooMany, dept, n)
+		return fmt.Errorf("%w: %q has %d", errTooMany, dept, n)
 	}
 	return nil
 }

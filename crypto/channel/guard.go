@@ -142,10 +142,10 @@ func (g *guard) send(record []byte) (int, error) {
 	return max(0, n-len(both)+len(record)), err
 }
 
-// judge is the step for the Certificate message: gmtls parses only certificates
+// checkCertificates is the step for the Certificate message: gmtls parses only certificates
 // that have been verified and admitted.
-func (g *guard) judge(certs [][]byte) (err error) {
-	g.peer, err = g.endpoint.judge(certs, g.dept)
+func (g *guard) checkCertificates(certs [][]byte) (err error) {
+	g.peer, err = g.endpoint.verifyPeer(certs, g.dept)
 	g.certs = certs
 	if err == nil && g.dept == "" {
 		err = g.endpoint.room(g.peer.Dept)

@@ -82,7 +82,7 @@ func checkCertificate(g *guard, body []byte) error {
 		}
 		certs = append(certs, c)
 	}
-	return g.judge(certs)
+	return g.checkCertificates(certs)
 }
 
 // checkSignature reads the body of ServerKeyExchange and CertificateVerify.

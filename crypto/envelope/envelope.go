@@ -30,7 +30,7 @@ import (
 // Reader go on to MaxStream (16 TiB): there one key has encrypted 2^40 blocks, and
 // what that tells about the text is still below 2^-48.
 const (
-	MaxRecipients = 16
+	maxRecipients = 16
 	MaxPlaintext  = 64 << 20
 	MaxStream     = maxChunks * chunkSize
 )
@@ -59,10 +59,10 @@ var (
 	// ErrFormat reports bytes that do not begin as an envelope of this version and
 	// suite does.
 	ErrFormat = errors.New("not an envelope of this version")
-	// ErrTooLong reports a document over MaxPlaintext, or a stream over MaxStream.
-	ErrTooLong = errors.New("the document is too long")
-	// ErrClosed reports a write to a Writer that was closed.
-	ErrClosed = errors.New("the envelope is closed")
+	// errTooLong reports a document over MaxPlaintext, or a stream over MaxStream.
+	errTooLong = errors.New("the document is too long")
+	// errClosed reports a write to a Writer that was closed.
+	errClosed = errors.New("the envelope is closed")
 )
 
 // A Recipient is who may open: the id under which it finds its wrapped key (the
@@ -104,11 +104,11 @@ type Sealer struct {
 	key     [contentKeySize]byte
 }
 
-// NewSealer makes a content key from rand and wraps it for 1 to MaxRecipients
+// NewSealer makes a content key from rand and wraps it for 1 to maxRecipients
 // recipients, who need different ids.
 func NewSealer(e gm.Engine, rand io.Reader, to ...Recipient) (*Sealer, error) {
-	if len(to) == 0 || len(to) > MaxRecipients {
-		return nil, fmt.Errorf("seal for %d recipients: want 1 to %d", len(to), MaxRecipients)
+	if len(to) == 0 || len(to) > maxRecipients {
+		return nil, fmt.Errorf("seal for %d recipients: want 1 to %d", len(to), maxRecipients)
 	}
 	s := &Sealer{engine: e, rand: rand}
 	if _, err := io.ReadFull(rand, s.key[:]); err != nil {
@@ -139,7 +139,7 @@ func NewSealer(e gm.Engine, rand io.Reader, to ...Recipient) (*Sealer, error) {
 // only with the same context, which is not part of the message.
 func (s *Sealer) Seal(context, plaintext []byte) ([]byte, error) {
 	if len(plaintext) > MaxPlaintext {
-		return nil, fmt.Errorf("seal %d bytes: %w: the limit is %d", len(plaintext), ErrTooLong, MaxPlaintext)
+		return nil, fmt.Errorf("seal %d bytes: %w: the limit is %d", len(plaintext), errTooLong, MaxPlaintext)
 	}
 	chunks := max(1, (len(plaintext)+chunkSize-1)/chunkSize)
 	out := make([]byte, 0, len(s.head)+saltSize+gm.HashSize+len(plaintext)+chunks*gm.TagSize)
@@ -174,7 +174,7 @@ func Seal(e gm.Engine, rand io.Reader, context, plaintext []byte, to ...Recipien
 }
 
 // Open decrypts an envelope for the recipient id, whose private key u uses. It
-// returns ErrFormat, ErrNotRecipient, ErrTooLong or ErrOpen, and plaintext only when
+// returns ErrFormat, ErrNotRecipient, errTooLong or ErrOpen, and plaintext only when
 // every chunk was authentic.
 func Open(e gm.Engine, id gm.Digest, u Unwrapper, context, sealed []byte) ([]byte, error) {
 	m, body, err := unlockWhole(e, id, u, context, sealed)
@@ -221,7 +221,7 @@ func unlockWhole(e gm.Engine, id gm.Digest, u Unwrapper, context, sealed []byte)
 	body = rest[saltSize+gm.HashSize:]
 	chunks := max(1, (len(body)+sealedChunk-1)/sealedChunk)
 	if len(body)-chunks*gm.TagSize > MaxPlaintext {
-		return nil, nil, fmt.Errorf("open %d bytes: %w: the limit is %d", len(sealed), ErrTooLong, MaxPlaintext)
+		return nil, nil, fmt.Errorf("open %d bytes: %w: the limit is %d", len(sealed), errTooLong, MaxPlaintext)
 	}
 	return m, body, nil
 }
@@ -312,7 +312,7 @@ func parseHeader(head []byte) (h header, err error) {
 }
 
 func (h header) wellFormed() bool {
-	if h.Suite != gm.Suite || len(h.To) == 0 || len(h.To) > MaxRecipients {
+	if h.Suite != gm.Suite || len(h.To) == 0 || len(h.To) > maxRecipients {
 		return false
 	}
 	for i, w := range h.To {
@@ -379,7 +379,7 @@ func (m *message) open(dst, chunk []byte, last bool) ([]byte, error) {
 // has its own key.
 func (m *message) nonce(last bool) ([]byte, error) {
 	if m.next >= maxChunks {
-		return nil, ErrTooLong
+		return nil, errTooLong
 	}
 	n := make([]byte, gm.NonceSize)
 	binary.BigEndian.PutUint64(n[3:11], m.next)

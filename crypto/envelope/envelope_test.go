@@ -376,7 +376,7 @@ func TestMalformedHeaders(t *testing.T) {
 		b := binary.BigEndian.AppendUint32([]byte(magic), uint32(len(head)))
 		return append(append(b, head...), rest...)
 	}
-	many := make([]wrapped, MaxRecipients+1)
+	many := make([]wrapped, maxRecipients+1)
 	for i := range many {
 		many[i] = wrapped{ID: gm.Digest{byte(i)}, Key: []byte("k")}
 	}
@@ -407,7 +407,7 @@ func TestMalformedHeaders(t *testing.T) {
 func TestSealRefuses(t *testing.T) {
 	t.Parallel()
 	to := newHolder(t, gm.Emmansun())
-	many := make([]Recipient, MaxRecipients+1)
+	many := make([]Recipient, maxRecipients+1)
 	for i := range many {
 		many[i] = Recipient{gm.Digest{byte(i)}, to.Key}
 	}
@@ -422,7 +422,7 @@ func TestSealRefuses(t *testing.T) {
 		}
 	}
 	if _, err := NewSealer(gm.Emmansun(), rand.Reader, many[1:]...); err != nil {
-		t.Errorf("%d recipients: %v", MaxRecipients, err)
+		t.Errorf("%d recipients: %v", maxRecipients, err)
 	}
 	if _, err := Seal(gm.Emmansun(), rand.Reader, nil, make([]byte, MaxPlaintext+1), to.Recipient); err == nil {
 		t.Error("sealed over the limit")

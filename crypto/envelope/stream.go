@@ -42,8 +42,8 @@ func (s *Sealer) NewWriter(to io.Writer, context []byte) (*Writer, error) {
 }
 
 // Write seals what fills chunks and keeps the rest. After an error, which is that
-// of the underlying writer, io.ErrShortWrite or ErrTooLong, everything fails with it
-// and the envelope cannot be completed; after Close with ErrClosed.
+// of the underlying writer, io.ErrShortWrite or errTooLong, everything fails with it
+// and the envelope cannot be completed; after Close with errClosed.
 func (w *Writer) Write(p []byte) (n int, err error) {
 	if w.err != nil {
 		return 0, w.err
@@ -62,7 +62,7 @@ func (w *Writer) Write(p []byte) (n int, err error) {
 }
 
 // Close seals the last chunk. It does not close what the envelope is written to.
-// A second Close is ErrClosed.
+// A second Close is errClosed.
 func (w *Writer) Close() error {
 	if w.err != nil {
 		return w.err
@@ -70,7 +70,7 @@ func (w *Writer) Close() error {
 	if err := w.flush(true); err != nil {
 		return err
 	}
-	w.err = ErrClosed
+	w.err = errClosed
 	return nil
 }
 

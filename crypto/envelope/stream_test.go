@@ -289,13 +289,13 @@ func TestWriterEnds(t *testing.T) {
 		t.Fatal(err)
 	}
 	whole := bytes.Clone(dst.Bytes())
-	if n, err := w.Write([]byte{1}); n != 0 || !errors.Is(err, ErrClosed) {
+	if n, err := w.Write([]byte{1}); n != 0 || !errors.Is(err, errClosed) {
 		t.Errorf("write after close: %d, %v", n, err)
 	}
-	if n, err := w.Write(nil); n != 0 || !errors.Is(err, ErrClosed) {
+	if n, err := w.Write(nil); n != 0 || !errors.Is(err, errClosed) {
 		t.Errorf("empty write after close: %d, %v", n, err)
 	}
-	if err := w.Close(); !errors.Is(err, ErrClosed) {
+	if err := w.Close(); !errors.Is(err, errClosed) {
 		t.Errorf("second close: %v", err)
 	}
 	if !bytes.Equal(dst.Bytes(), whole) {
@@ -324,7 +324,7 @@ func TestStreamsEndSomewhere(t *testing.T) {
 	if _, err := w.Write([]byte{1}); err != nil {
 		t.Fatal(err)
 	}
-	if err := w.Close(); !errors.Is(err, ErrTooLong) {
+	if err := w.Close(); !errors.Is(err, errTooLong) {
 		t.Errorf("a chunk over the limit: %v", err)
 	}
 	r, err := NewReader(to.engine, to.ID, to, nil, bytes.NewReader(seal(t, nil, text(10), to)))
@@ -332,7 +332,7 @@ func TestStreamsEndSomewhere(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.message.next = maxChunks
-	if _, err := r.Read(make([]byte, 1)); !errors.Is(err, ErrTooLong) {
+	if _, err := r.Read(make([]byte, 1)); !errors.Is(err, errTooLong) {
 		t.Errorf("read over the limit: %v", err)
 	}
 	big := seal(t, nil, make([]byte, MaxPlaintext), to)
@@ -343,7 +343,7 @@ func TestStreamsEndSomewhere(t *testing.T) {
 	if err := sealStream(s, &stream, nil, make([]byte, MaxPlaintext+1), 1<<20); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Open(to.engine, to.ID, to, nil, stream.Bytes()); !errors.Is(err, ErrTooLong) {
+	if _, err := Open(to.engine, to.ID, to, nil, stream.Bytes()); !errors.Is(err, errTooLong) {
 		t.Errorf("Open of a byte more: %v", err)
 	}
 	if got, err := to.stream(nil, &stream); err != nil || len(got) != MaxPlaintext+1 {

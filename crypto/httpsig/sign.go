@@ -67,7 +67,7 @@ const label = "sig1"
 // request's other headers and the key's errors are the caller's.
 func Sign(e gm.Engine, key Key, p Params, r *http.Request, body []byte) error {
 	life := p.Expires.Unix() - p.Created.Unix()
-	if !words(p.KeyID) || !words(p.Nonce) || len(p.Nonce) < MinNonce || len(p.Nonce) > MaxNonce || life < 0 || life > int64(MaxAge/time.Second) {
+	if !printable(p.KeyID) || !printable(p.Nonce) || len(p.Nonce) < MinNonce || len(p.Nonce) > MaxNonce || life < 0 || life > int64(MaxAge/time.Second) {
 		return fail(Malformed, "the parameters of the signature are not acceptable")
 	}
 	host := r.Host
@@ -112,8 +112,8 @@ func ContentDigest(e gm.Engine, body []byte) string {
 	return formatBytes("sm3", sum[:])
 }
 
-// words accepts a string of printable ASCII that is not empty.
-func words(s string) bool {
+// printable accepts a string of printable ASCII that is not empty.
+func printable(s string) bool {
 	for i := range len(s) {
 		if s[i] < ' ' || s[i] > '~' {
 			return false

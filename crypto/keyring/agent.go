@@ -22,8 +22,8 @@ const (
 	agentOps   = 8  // operations at once
 )
 
-// ErrServed reports a socket at which another agent answers.
-var ErrServed = errors.New("another agent serves this socket")
+// errServed reports a socket at which another agent answers.
+var errServed = errors.New("another agent serves this socket")
 
 // An Agent lets other processes of its own user use a keyring's keys over a
 // socket. It holds the keys so that they need not, and offers what Device does:
@@ -48,7 +48,7 @@ func NewAgent(k *Keyring, log *slog.Logger) *Agent {
 // Listen opens the agent's socket, mode 0600, in a directory that only its user
 // may enter: made if it is missing, refused (ErrPermissions) if it is open to
 // others. A socket that a dead agent has left is replaced, one that is served is
-// ErrServed, anything else is ErrNotFile.
+// errServed, anything else is ErrNotFile.
 func Listen(path string) (net.Listener, error) {
 	l, err := listen(path)
 	if err != nil {
@@ -102,7 +102,7 @@ func removeStale(path string) error {
 		return fmt.Errorf("%w: the path exists and is not a socket", ErrNotFile)
 	}
 	if c, err := net.Dial("unix", path); err == nil {
-		return errors.Join(ErrServed, c.Close())
+		return errors.Join(errServed, c.Close())
 	}
 	return os.Remove(path)
 }

@@ -301,7 +301,7 @@ func TestAgentServesItsOwnUserOnly(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	if err := checkPeer(c, os.Geteuid()+1); !errors.Is(err, ErrPeer) {
+	if err := checkPeer(c, os.Geteuid()+1); !errors.Is(err, errPeer) {
 		t.Errorf("a client takes another user's agent: %v", err)
 	}
 	if err := checkPeer(c, os.Geteuid()); err != nil {
@@ -351,7 +351,7 @@ func TestListen(t *testing.T) {
 	if info, err = os.Stat(filepath.Dir(path)); err != nil || info.Mode().Perm() != 0o700 {
 		t.Errorf("the directory: %v, %v", info.Mode(), err)
 	}
-	if _, err := Listen(path); !errors.Is(err, ErrServed) {
+	if _, err := Listen(path); !errors.Is(err, errServed) {
 		t.Errorf("a second agent: %v", err)
 	}
 	// A dead agent leaves its socket.

@@ -180,7 +180,7 @@ func (c *client) MAC(id ID, input []byte) (d gm.Digest, err error) {
 
 // use copies an answer of fixed length to out.
 func (c *client) use(q request, out []byte) error {
-	if len(q.Body) > MaxMessage {
+	if len(q.Body) > maxMessage {
 		return ErrRefused
 	}
 	r, err := c.call(q)
@@ -195,7 +195,7 @@ func (c *client) use(q request, out []byte) error {
 
 // Decrypt implements Device.
 func (c *client) Decrypt(id ID, ciphertext []byte) ([]byte, error) {
-	if len(ciphertext) > MaxMessage {
+	if len(ciphertext) > maxMessage {
 		return nil, gm.ErrDecrypt
 	}
 	r, err := c.call(request{Op: opDecrypt, ID: id, Body: ciphertext})

@@ -26,10 +26,10 @@ var (
 	ErrUnavailable = errors.New("the key agent or device is not responding")
 )
 
-// MaxMessage bounds what is signed, decrypted or authenticated in one use, in
+// maxMessage bounds what is signed, decrypted or authenticated in one use, in
 // bytes: the largest object that anyone would decode, without what goes around it
 // on the way to an agent.
-const MaxMessage = canon.MaxSize - 4096
+const maxMessage = canon.MaxSize - 4096
 
 // Kind is what a key is for. A key has one kind and serves nothing else.
 type Kind uint8
@@ -147,8 +147,8 @@ type Device interface {
 // CheckSign returns ErrRefused unless key may sign msg in the form use. Every
 // Device calls it before it signs.
 func CheckSign(key Key, use Use, msg []byte) error {
-	if len(msg) > MaxMessage {
-		return fmt.Errorf("%w: sign %d bytes, the limit is %d", ErrRefused, len(msg), MaxMessage)
+	if len(msg) > maxMessage {
+		return fmt.Errorf("%w: sign %d bytes, the limit is %d", ErrRefused, len(msg), maxMessage)
 	}
 	rest, object := bytes.CutPrefix(msg, []byte(gm.Suite+"\x00"))
 	switch {
@@ -175,7 +175,7 @@ func CheckSign(key Key, use Use, msg []byte) error {
 // calls it before it does.
 func CheckMAC(key Key, input []byte) error {
 	domain := key.Kind.domain()
-	if domain == "" || len(input) > MaxMessage || !bytes.HasPrefix(input, gm.Preimage(domain, nil)) {
+	if domain == "" || len(input) > maxMessage || !bytes.HasPrefix(input, gm.Preimage(domain, nil)) {
 		return fmt.Errorf("%w: a mac of kind %q over %d bytes that are not of its domain", ErrRefused, key.Kind, len(input))
 	}
 	return nil

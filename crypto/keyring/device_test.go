@@ -109,7 +109,7 @@ func testDevice(t *testing.T, k, reference *Keyring) {
 			t.Errorf("unwrap: %q, %v", got, err)
 		}
 		sealed[len(sealed)-1] ^= 1
-		for _, bad := range [][]byte{nil, {0x30}, sealed, make([]byte, MaxMessage+1)} {
+		for _, bad := range [][]byte{nil, {0x30}, sealed, make([]byte, maxMessage+1)} {
 			if got, err := h.Unwrap(bad); !errors.Is(err, gm.ErrDecrypt) || got != nil {
 				t.Errorf("unwrap %d bad bytes: %v", len(bad), err)
 			}
@@ -154,7 +154,7 @@ func testRefusals(t *testing.T, k *Keyring) {
 		"a handshake, encryption key":    {KindEnc, UseHandshake, []byte("x")},
 		"no request, encryption key":     {KindEnc, UseRequest, object},
 		"an object, master":              {KindTag, UseObject, object},
-		"endless":                        {KindSign, UseObject, append(bytes.Clone(object), make([]byte, MaxMessage)...)},
+		"endless":                        {KindSign, UseObject, append(bytes.Clone(object), make([]byte, maxMessage)...)},
 	} {
 		if sig, err := k.device.Sign(byKind[c.kind], c.use, c.msg); !errors.Is(err, ErrRefused) || sig != (gm.Signature{}) {
 			t.Errorf("%s: %v", name, err)
@@ -168,7 +168,7 @@ func testRefusals(t *testing.T, k *Keyring) {
 		"another's domain":    {KindTag, macInput(KindLocal, []byte("x"))},
 		"the id's domain":     {KindLocal, gm.Preimage(idDomain, []byte{byte(KindLocal)})},
 		"under a signing key": {KindSign, macInput(KindTag, []byte("x"))},
-		"endless":             {KindName, macInput(KindName, make([]byte, MaxMessage))},
+		"endless":             {KindName, macInput(KindName, make([]byte, maxMessage))},
 	} {
 		if d, err := k.device.MAC(byKind[c.kind], c.input); !errors.Is(err, ErrRefused) || d != (gm.Digest{}) {
 			t.Errorf("mac of %s: %v", name, err)
@@ -203,7 +203,7 @@ func testFixed(t *testing.T, k *Keyring) {
 	_, errEnveloped := k.AddEnveloped(nil, noon())
 	for _, err := range []error{errSign, errEnc, errEnveloped, k.AddTag("2027-01", noon()), k.AddLocal(noon()),
 		k.Retire(k.SignPublic()), k.Rekey(passphrase(), cheap())} {
-		if !errors.Is(err, ErrFixed) {
+		if !errors.Is(err, errFixed) {
 			t.Error(err)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 func checkPeer(c net.Conn, uid int) error {
 	raw, ok := c.(syscall.Conn)
 	if !ok {
-		return ErrPeer
+		return errPeer
 	}
 	conn, err := raw.SyscallConn()
 	if err != nil {
@@ -27,7 +27,7 @@ func checkPeer(c net.Conn, uid int) error {
 		return credErr
 	}
 	if int(cred.Uid) != uid {
-		return fmt.Errorf("%w: uid %d", ErrPeer, cred.Uid)
+		return fmt.Errorf("%w: uid %d", errPeer, cred.Uid)
 	}
 	return nil
 }

@@ -271,8 +271,8 @@ func greet(c net.Conn) error {
 	})
 }
 
-// ErrPeer reports the other end of a socket that runs as another user.
-var ErrPeer = errors.New("the other end of the socket is another user's process")
+// errPeer reports the other end of a socket that runs as another user.
+var errPeer = errors.New("the other end of the socket is another user's process")
 
 func checkPath(path string) error {
 	if path == "" || len(path) > maxPath {

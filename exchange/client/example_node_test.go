@@ -76,7 +76,7 @@ func (h *exampleHost) start() {
 		}
 	}
 	cfg := c.Config(h, demodata.Zhujian)
-	check(c.Site(demodata.Zhujian).SignRoster(cfg.Operators, must(governance.FoundingStanding(cfg.Genesis)), c.Now()))
+	check(c.Site(demodata.Zhujian).SignRoster(cfg.Operators, must(governance.GenesisSnapshot(cfg.Genesis)), c.Now()))
 
 	c.Start(h, c.All()...)
 	c.Ready(h)

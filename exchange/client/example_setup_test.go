@@ -239,7 +239,7 @@ func shareRegisterOfDeaths() {
 	writeFile(restrictions, fmt.Appendf(must(os.ReadFile(restrictions)), "rolls: [%s]\n", deathsMatch))
 	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
 		publisher := c.Nodes[dept].Components().Publisher
-		check(c.Site(dept).SignRules(must(publisher.RuleStanding(examples.Context())), c.Now()))
+		check(c.Site(dept).SignRules(must(publisher.RuleSnapshot(examples.Context())), c.Now()))
 		must(publisher.Publish(examples.Context()))
 	}
 	grantToHousing(deathsMatch, "name:exists")

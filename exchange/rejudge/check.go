@@ -21,7 +21,7 @@ func Check(file io.ReaderAt, size int64, trustFile []byte, progress func(done, t
 
 // CheckWith is [Check] with options. It ignores their Judge and Responses.
 func CheckWith(file io.ReaderAt, size int64, trustFile []byte, o verify.Options) (verify.Report, error) {
-	o.Judge = New()
+	o.Evaluator = New()
 	o.Responses = ReadResponse
 	trust, err := verify.ParseTrust(trustFile)
 	if f, ok := errors.AsType[*verify.Failure](err); ok {

@@ -15,7 +15,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/ledger"
 	"xinqiao/ledger/parts"
 	"xinqiao/ledger/verify"
@@ -25,14 +25,14 @@ import (
 
 // New returns a judge that may be asked many things at once. It keeps what it has read of rules, so
 // one file takes one judge.
-func New() verify.Judge {
-	j := &judge{readers: map[string][2]*grounds.Reader{}, second: map[layers]*rule.Cedar{}}
-	return j.judge
+func New() verify.Evaluator {
+	j := &evaluator{readers: map[string][2]*decision.Reader{}, second: map[layers]*rule.Cedar{}}
+	return j.evaluate
 }
 
-type judge struct {
-	mu      sync.Mutex                    // protects the maps
-	readers map[string][2]*grounds.Reader // by ledger, one with each engine
+type evaluator struct {
+	mu      sync.Mutex                     // protects the maps
+	readers map[string][2]*decision.Reader // by ledger, one with each engine
 	second  map[layers]*rule.Cedar
 }
 
@@ -51,9 +51,9 @@ const maxCompiled = 4096
 // both are asked for the time of the decision. An entry follows its decision at once.
 const apart = 5 * time.Minute
 
-func (j *judge) judge(p verify.Past) (verify.Gap, error) {
+func (j *evaluator) evaluate(p verify.Past) (verify.Gap, error) {
 	a := p.Entry.Access
-	if grounds.RefusedUnread(a) || a.Basis == (ledger.Basis{}) {
+	if decision.RefusedUnread(a) || a.Basis == (ledger.Basis{}) {
 		return verify.GapUnread, nil
 	}
 	if err := asked(p); err != nil {
@@ -92,7 +92,7 @@ func overlooked(p verify.Past, decided int64) error {
 // passedOver refuses an access, whatever its outcome, whose holder does not say that it had seen
 // a strike or an emergency of this file. They last for ever, and the ledger compares them with
 // no basis: with those of the file added, one has to read what the holder had read.
-func (j *judge) passedOver(p verify.Past, first, last int64) error {
+func (j *evaluator) passedOver(p verify.Past, first, last int64) error {
 	a, more := p.Entry.Access, p
 	more.Facts = slices.Clip(p.Facts)
 	there := make(map[uint64]bool, len(p.Facts))
@@ -110,7 +110,7 @@ func (j *judge) passedOver(p verify.Past, first, last int64) error {
 	if len(more.Facts) == len(p.Facts) {
 		return nil
 	}
-	if _, err := j.facts(more, time.UnixMilli(last).UTC()); errors.Is(err, grounds.ErrBasis) {
+	if _, err := j.facts(more, time.UnixMilli(last).UTC()); errors.Is(err, decision.ErrBasis) {
 		return refuse(verify.ReasonBasis, errors.New("the holder ignored an operator suspension, emergency or emergency review in this file"))
 	}
 	return nil
@@ -123,7 +123,7 @@ func asked(p verify.Past) error {
 	if err != nil {
 		return refuse(verify.ReasonRequest, err)
 	}
-	err = grounds.Asked(gm.Emmansun(), p.Origin, a, p.Body, func(cert gm.Digest, domain string, body []byte, sig gm.Signature) error {
+	err = decision.Asked(gm.Emmansun(), p.Origin, a, p.Body, func(cert gm.Digest, domain string, body []byte, sig gm.Signature) error {
 		for _, pair := range certs.Pairs() {
 			if gm.Emmansun().Sum(pair.Sign) == cert {
 				return p.Signed(a.Requester, pair.Sign, p.Leaf.At(), domain, body, sig)
@@ -147,13 +147,13 @@ func certsOf(p verify.Past, dept exchange.Dept) (ledger.Certs, error) {
 }
 
 // at makes the decision as it would have been made at a time.
-func (j *judge) at(p verify.Past, at time.Time) (verify.Gap, error) {
+func (j *evaluator) at(p verify.Past, at time.Time) (verify.Gap, error) {
 	a := p.Entry.Access
 	f, err := j.facts(p, at)
 	if errors.Is(err, parts.ErrMissing) {
 		return verify.GapFacts, nil
 	}
-	if errors.Is(err, grounds.ErrBasis) {
+	if errors.Is(err, decision.ErrBasis) {
 		return "", refuse(verify.ReasonBasis, err)
 	}
 	if err != nil {
@@ -162,7 +162,7 @@ func (j *judge) at(p verify.Past, at time.Time) (verify.Gap, error) {
 	now := policy.Decide(f)
 	second, err := j.cedar(a, f)
 	if err != nil || !second.Agree(f, now) {
-		return "", refuse(verify.ReasonJudges, errors.Join(rule.ErrJudges, err))
+		return "", refuse(verify.ReasonEvaluators, errors.Join(rule.ErrEvaluatorsDiffer, err))
 	}
 	recorded := p.Body.Reasons
 	switch {
@@ -177,12 +177,12 @@ func (j *judge) at(p verify.Past, at time.Time) (verify.Gap, error) {
 }
 
 // facts reads the facts of then, every signature in them with both engines.
-func (j *judge) facts(p verify.Past, at time.Time) (f policy.Facts, err error) {
+func (j *evaluator) facts(p verify.Past, at time.Time) (f policy.Facts, err error) {
 	j.mu.Lock()
 	readers, known := j.readers[p.Origin]
 	if !known {
 		for i, e := range []gm.Engine{gm.Tjfoc(), gm.Emmansun()} {
-			readers[i] = grounds.NewReader(e, p.Origin, slog.New(slog.DiscardHandler))
+			readers[i] = decision.NewReader(e, p.Origin, slog.New(slog.DiscardHandler))
 		}
 		j.readers[p.Origin] = readers
 	}
@@ -196,7 +196,7 @@ func (j *judge) facts(p verify.Past, at time.Time) (f policy.Facts, err error) {
 	return f, nil
 }
 
-func (j *judge) cedar(a *ledger.Access, f policy.Facts) (*rule.Cedar, error) {
+func (j *evaluator) cedar(a *ledger.Access, f policy.Facts) (*rule.Cedar, error) {
 	of := layers{f.Item, [3]ledger.Ref{*a.Basis.At(ledger.SlotBaseline), *a.Basis.At(ledger.SlotHolderRules), *a.Basis.At(ledger.SlotRequesterRules)},
 		[3]bool{f.Baseline != nil, len(f.Rules) > 0, f.Restrictions != nil}}
 	j.mu.Lock()

@@ -7,7 +7,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/material"
 	"xinqiao/ledger/verify"
 )
@@ -27,24 +27,24 @@ func ReadResponse(r verify.Received) (exchange.Question, exchange.Answer, error)
 		Case: q.Case.Case}, answer, nil
 }
 
-func signedRequest(r verify.Received) (q grounds.Request, err error) {
+func signedRequest(r verify.Received) (q decision.Request, err error) {
 	a := r.Entry.Access
-	if grounds.RefusedUnread(a) { // Asked would check no signature
+	if decision.RefusedUnread(a) { // Asked would check no signature
 		return q, errors.New("the access names no request")
 	}
 	signed := func(cert gm.Digest, domain string, body []byte, sig gm.Signature) error {
 		return r.Signed(a.Requester, cert, r.Leaf.At(), domain, body, sig)
 	}
-	if err := grounds.Asked(gm.Emmansun(), r.Origin, a, r.Body, signed); err != nil {
+	if err := decision.Asked(gm.Emmansun(), r.Origin, a, r.Body, signed); err != nil {
 		return q, err
 	}
-	_, err = grounds.ReadSigned(r.Body.Request, &q)
+	_, err = decision.ReadSigned(r.Body.Request, &q)
 	return q, err
 }
 
-func signedAnswer(r verify.Received, q grounds.Request) (none exchange.Answer, _ error) {
-	var resp grounds.Response
-	s, err := grounds.ReadSigned(r.Response, &resp)
+func signedAnswer(r verify.Received, q decision.Request) (none exchange.Answer, _ error) {
+	var resp decision.Response
+	s, err := decision.ReadSigned(r.Response, &resp)
 	switch {
 	case err != nil:
 		return none, err
@@ -56,7 +56,7 @@ func signedAnswer(r verify.Received, q grounds.Request) (none exchange.Answer, _
 		return none, errors.New("the response has no material")
 	}
 	signedUnder := func(cert gm.Digest) error {
-		return r.Signed(q.Holder, cert, time.UnixMilli(resp.AsOf), grounds.DomainResponse, s.Body, s.Sig)
+		return r.Signed(q.Holder, cert, time.UnixMilli(resp.AsOf), decision.DomainResponse, s.Body, s.Sig)
 	}
 	// The holder may have renewed its certificate between the response and the entry.
 	if err := signedUnder(r.Signer); err != nil && signedUnder(q.HolderCert) != nil {
@@ -68,7 +68,7 @@ func signedAnswer(r verify.Received, q grounds.Request) (none exchange.Answer, _
 }
 
 // takeContent puts the response's record, list or table into a.
-func takeContent(a *exchange.Answer, resp grounds.Response, views []exchange.View) error {
+func takeContent(a *exchange.Answer, resp decision.Response, views []exchange.View) error {
 	switch {
 	case resp.Presentation != nil:
 		shown, err := resp.Presentation.Shown(views)

@@ -27,8 +27,8 @@ func membershipPath(size uint64) string { return fmt.Sprintf("%s/%d", dirMembers
 // that it returns is believed.
 type Get func(path string) ([]byte, error)
 
-// ErrTile: a tile is missing or not the one that the tree head calls for.
-var ErrTile = errors.New("the archive's tiles do not match its tree head")
+// errTile: a tile is missing or not the one that the tree head calls for.
+var errTile = errors.New("the archive's tiles do not match its tree head")
 
 // tilePath is where C2SP tlog-tiles has a tile: its number in groups of three digits, and its
 // width where it is not full.
@@ -116,7 +116,7 @@ func openTree(get Get, head checkpoint.Checkpoint) (*Tree, error) {
 		return nil, err
 	}
 	if root, err := t.tree.RootAt(head.Size); err != nil || root != head.Root {
-		return nil, errors.Join(ErrTile, err)
+		return nil, errors.Join(errTile, err)
 	}
 	return t, nil
 }
@@ -127,7 +127,7 @@ func (t *Tree) read(level int, index uint64) ([]byte, error) {
 	path := tilePath(level, index, width)
 	b, err := t.get(path)
 	if err == nil && len(b) != width*gm.HashSize {
-		err = fmt.Errorf("%w: %s has %d bytes", ErrTile, path, len(b))
+		err = fmt.Errorf("%w: %s has %d bytes", errTile, path, len(b))
 	}
 	return b, err
 }

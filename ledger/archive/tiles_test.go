@@ -118,7 +118,7 @@ func harm(t *testing.T, dir string, get Get, tree *Tree) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := tree.check(); !errors.Is(err, ErrTile) && !errors.Is(err, fs.ErrNotExist) {
+			if err := tree.check(); !errors.Is(err, errTile) && !errors.Is(err, fs.ErrNotExist) {
 				t.Errorf("%s of %d bytes: %v", name, len(b), err)
 			}
 			if again, err := openTree(get, tree.Checkpoint); err == nil {

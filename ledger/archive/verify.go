@@ -154,7 +154,7 @@ func (c *checker) shard(ctx context.Context, number uint64, r *Report) error {
 		return err
 	}
 	if sh.Next > c.tree.Size {
-		return fmt.Errorf("%w: it goes beyond the tree head", ErrTile)
+		return fmt.Errorf("%w: it goes beyond the tree head", errTile)
 	}
 	going, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -212,7 +212,7 @@ type framed struct {
 func (f framed) check(e gm.Engine) error {
 	for i, b := range f.leaves {
 		if merkle.LeafHash(e, b) != f.hashes[i] {
-			return fmt.Errorf("%w: leaf %d", ErrTile, f.first+uint64(i))
+			return fmt.Errorf("%w: leaf %d", errTile, f.first+uint64(i))
 		}
 	}
 	if !e.Verify(f.key, gm.Preimage(ledger.DomainFrame, f.Body), f.Sig) {

@@ -18,7 +18,7 @@ import (
 
 // A Source is the node whose ledger is archived.
 type Source interface {
-	Standing(ctx context.Context) (Standing, error)
+	State(ctx context.Context) (State, error)
 	// Shard writes the file of a sealed shard.
 	Shard(ctx context.Context, number uint64, w io.Writer) error
 	// Evidence writes the evidence file that belongs to it.
@@ -27,8 +27,8 @@ type Source interface {
 	Hashes(ctx context.Context, from, to uint64, w io.Writer) error
 }
 
-// Standing is what a node has to archive.
-type Standing struct {
+// State is what a node has to archive.
+type State struct {
 	Sealed       []store.Sealed `json:"sealed"`
 	Note         []byte         `json:"note"`         // the newest cosigned tree head
 	Certificates []byte         `json:"certificates"` // PEM
@@ -60,7 +60,7 @@ func Write(ctx context.Context, dir string, from Source) (w Written, err error) 
 	if err := durable.TryLock(lock); errors.Is(err, durable.ErrLocked) {
 		return w, ErrBusy // other errors are of file systems that know no locks
 	}
-	st, err := from.Standing(ctx)
+	st, err := from.State(ctx)
 	if err != nil {
 		return w, err
 	}
@@ -124,7 +124,7 @@ func Dir(dir string) Get {
 }
 
 // writeTree adds the tiles that are new, and the tree head when they lead to it.
-func writeTree(ctx context.Context, dir string, from Source, st Standing) (size uint64, err error) {
+func writeTree(ctx context.Context, dir string, from Source, st State) (size uint64, err error) {
 	note, err := checkpoint.Parse(st.Note)
 	if err != nil {
 		return 0, err
@@ -157,7 +157,7 @@ func writeTree(ctx context.Context, dir string, from Source, st Standing) (size 
 }
 
 // writeHead writes the checkpoint after its membership history, and then removes the histories of earlier ones.
-func writeHead(dir string, size uint64, st Standing) error {
+func writeHead(dir string, size uint64, st State) error {
 	if len(st.Membership) > 0 {
 		if err := writeBytes(dir, membershipPath(size), st.Membership); err != nil {
 			return err
@@ -189,7 +189,7 @@ func goOn(dir string, now checkpoint.Checkpoint) (*builder, error) {
 	have, err := checkpoint.Parse(note)
 	if err != nil || have.Origin != now.Origin || have.Size > now.Size {
 		return nil, fmt.Errorf("%w: the directory holds another ledger's archive, or one that is ahead of this node",
-			errors.Join(ErrTile, err))
+			errors.Join(errTile, err))
 	}
 	tree, err := openTree(Dir(dir), have.Checkpoint)
 	if err != nil {
@@ -202,7 +202,7 @@ func goOn(dir string, now checkpoint.Checkpoint) (*builder, error) {
 func same(get Get, path string, want []byte) error {
 	have, err := get(path)
 	if err == nil && !bytes.Equal(have, want) {
-		err = fmt.Errorf("%w: %s", ErrTile, path)
+		err = fmt.Errorf("%w: %s", errTile, path)
 	}
 	return err
 }

@@ -18,9 +18,9 @@ import (
 	"xinqiao/ledger/verify"
 )
 
-// ErrLedger reports leaves that are not those of the tree head with which they come, or
+// errLedger reports leaves that are not those of the tree head with which they come, or
 // not those that another department has disclosed.
-var ErrLedger = errors.New("these leaves are not the ledger's")
+var errLedger = errors.New("these leaves are not the ledger's")
 
 // An Opener opens a sealed detail with the authority's key.
 type Opener func(entry ledger.ID, sealed []byte) ([]byte, error)
@@ -62,19 +62,19 @@ type access struct {
 	row    exchange.LedgerRow
 	detail *ledger.Body
 	proof  proof // of detail
-	from   map[exchange.Dept]word
+	from   map[exchange.Dept]statement
 	later  uint64 // the entry by which the holder says that the detail was erased later on
 
 	table   []index.TablePart
 	indexed bool // a party has disclosed the index of all the table's columns
 }
 
-// word is what a department has disclosed of a detail. The better one of two files counts.
-type word uint8
+// statement is what a department has disclosed of a detail. The better one of two files counts.
+type statement uint8
 
 const (
-	closed  word = iota + 1 // it does not open
-	another                 // it is not what the entry commits to
+	closed  statement = iota + 1 // it does not open
+	another                      // it is not what the entry commits to
 	given
 )
 
@@ -146,9 +146,9 @@ func (a *Audit) Add(r io.Reader) error {
 		return err
 	}
 	if edge.Size() != head.Size || edge.Root() != head.Root {
-		return fmt.Errorf("%w: they lead to another root", ErrLedger)
+		return fmt.Errorf("%w: they lead to another root", errLedger)
 	}
-	if err := signers.Signed(h.Dept, h.Signer, time.Unix(h.Created, 0), Domain, sum, sig); err != nil {
+	if err := signers.Signed(h.Dept, h.Signer, time.Unix(h.Created, 0), domain, sum, sig); err != nil {
 		return err
 	}
 	if err := signers.Follow(has.end, time.Unix(h.Created, 0)); err != nil {
@@ -158,7 +158,7 @@ func (a *Audit) Add(r io.Reader) error {
 }
 
 func (a *Audit) read(by exchange.Dept, at uint64, leaf ledger.Leaf, e ledger.Entry, hash gm.Digest, d Disclosed, signers verify.Signers) *access {
-	x := &access{Access: *e.Access, id: e.ID, from: map[exchange.Dept]word{}, row: exchange.LedgerRow{Index: at, Entry: e.ID.String(), Kind: e.Kind.String(), Result: leaf.Result.String(), Time: leaf.At(),
+	x := &access{Access: *e.Access, id: e.ID, from: map[exchange.Dept]statement{}, row: exchange.LedgerRow{Index: at, Entry: e.ID.String(), Kind: e.Kind.String(), Result: leaf.Result.String(), Time: leaf.At(),
 		Author: e.Author, Holder: e.Access.Holder, Requester: e.Access.Requester, Class: e.Access.Class, Outcome: e.Access.Outcome, Leaf: hex.EncodeToString(hash[:])}}
 	if by == x.Holder {
 		x.later = d.Erased
@@ -198,7 +198,7 @@ func (a *Audit) read(by exchange.Dept, at uint64, leaf ledger.Leaf, e ledger.Ent
 func (a *Audit) merge(by exchange.Dept, has span, accesses map[uint64]*access, gone map[erased]Erasure) error {
 	for at, x := range accesses {
 		if known := a.accesses[at]; known != nil && known.row.Leaf != x.row.Leaf {
-			return fmt.Errorf("%w: entry %d is another than in the files before; keep all of them, they convict somebody", ErrLedger, at)
+			return fmt.Errorf("%w: entry %d is another than in the files before; keep all of them, they convict somebody", errLedger, at)
 		}
 	}
 	a.next = max(a.next, has.next)

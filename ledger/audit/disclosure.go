@@ -48,8 +48,8 @@ type Disclosed struct {
 	TableParts uint32 `cbor:"4,keyasint,omitempty"`
 }
 
-// Domain separates the department's signature, over the SM3 hash of all before it.
-const Domain = "xinqiao/disclosure/v1"
+// domain separates the department's signature, over the SM3 hash of all before it.
+const domain = "xinqiao/disclosure/v1"
 
 // A Writer writes a disclosure: its head, then every leaf in order, then the signature.
 type Writer struct {
@@ -92,7 +92,7 @@ func (w *Writer) Sign(key ledger.Signer) error {
 	if err := w.to.Flush(); err != nil {
 		return err
 	}
-	sig, err := key.Sign(Domain, w.sum.Sum(nil))
+	sig, err := key.Sign(domain, w.sum.Sum(nil))
 	if err != nil {
 		return fmt.Errorf("sign the disclosure: %w", err)
 	}

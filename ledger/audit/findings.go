@@ -87,7 +87,7 @@ func (a *Audit) Report(p Period) Report {
 			continue
 		}
 		r.Accesses++
-		r.Findings = append(r.Findings, a.judge(at, x)...)
+		r.Findings = append(r.Findings, a.evaluate(at, x)...)
 		// A holder that decides anew names the entry before.
 		if before != nil && x.RequesterTag != (ledger.Tag{}) && x.Corrects != before.id {
 			r.Findings = append(r.Findings, Finding{Kind: Forged, Dept: x.Holder, Entry: at, Other: before.row.Index})
@@ -100,7 +100,7 @@ func (a *Audit) Report(p Period) Report {
 		case x.detail != nil:
 			r.Opened++
 			if x.proof == proven && x.detail.Deferred == 0 { // a deferred access has one-off tags
-				r.Findings = append(r.Findings, tags.judge(at, x)...)
+				r.Findings = append(r.Findings, tags.compare(at, x)...)
 			}
 		case isGone:
 			gone.Access, gone.Holder, gone.Requester = at, x.Holder, x.Requester
@@ -117,8 +117,8 @@ type asking struct {
 	request gm.Digest
 }
 
-// judge compares what was disclosed of an access with what there has to be.
-func (a *Audit) judge(at uint64, x *access) (found []Finding) {
+// evaluate compares what was disclosed of an access with what there has to be.
+func (a *Audit) evaluate(at uint64, x *access) (found []Finding) {
 	add := func(k Kind, dept exchange.Dept, other uint64) {
 		found = append(found, Finding{Kind: k, Dept: dept, Entry: at, Other: other})
 	}
@@ -174,9 +174,9 @@ func newTags() tags {
 	return tags{map[tagged]seen[exchange.Subject]{}, map[person]seen[ledger.Tag]{}}
 }
 
-// judge compares both tags of an access with those before. Tags of denials are others than
+// compare compares both tags of an access with those before. Tags of denials are others than
 // those of answers, but for the requester's.
-func (t tags) judge(at uint64, x *access) (found []Finding) {
+func (t tags) compare(at uint64, x *access) (found []Finding) {
 	epoch := x.Epoch
 	if x.Outcome == exchange.Refused {
 		epoch += " denied"

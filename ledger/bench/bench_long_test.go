@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"testing"
 	"time"
+
 	"xinqiao/exchange"
 )
 
@@ -45,7 +46,7 @@ func TestRun(t *testing.T) {
 	if r.Limit != "raft" && r.Limit != "crypto" {
 		t.Errorf("the limit is %q", r.Limit)
 	}
-	if r.EntryBytes != EntrySize || r.Appenders != 16 || len(r.Rounds) != rounds {
+	if r.EntryBytes != entrySize || r.Appenders != 16 || len(r.Rounds) != rounds {
 		t.Errorf("report of another run: %+v", r)
 	}
 	// Every node verifies every frame, and a quorum every checkpoint.

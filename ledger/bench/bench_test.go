@@ -56,7 +56,7 @@ func TestEntrySize(t *testing.T) {
 	for _, d := range depts() {
 		e := newEntry(c.node(d).access)
 		b, err := e.Encode()
-		if err != nil || len(b) != EntrySize {
+		if err != nil || len(b) != entrySize {
 			t.Errorf("%s: entry of %d bytes, %v", d, len(b), err)
 		}
 	}

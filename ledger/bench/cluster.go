@@ -62,7 +62,7 @@ func openCluster(ctx context.Context, path string) (c *cluster, err error) {
 		}
 		c.addrs[d] = listeners[d].Addr().String()
 	}
-	if c.frames, err = c.realm.founding(gm.Emmansun(), c.addrs); err != nil {
+	if c.frames, err = c.realm.bootstrapFrames(gm.Emmansun(), c.addrs); err != nil {
 		return c, err
 	}
 	for _, d := range depts() {

@@ -41,7 +41,7 @@ func sample(k *keyring.Keyring, cores int, d time.Duration) (prices, error) {
 		return p, err
 	}
 	key := k.SignPublic()
-	entry, leaf := make([]byte, EntrySize), make([]byte, EntrySize+leafOver)
+	entry, leaf := make([]byte, entrySize), make([]byte, entrySize+leafOver)
 	verify := func(e gm.Engine) func() error {
 		return func() error {
 			if !e.Verify(key, msg, sig) {

@@ -79,8 +79,8 @@ type outsiders struct{ *single }
 
 var _ archive.Source = outsiders{}
 
-// Standing implements archive.Source.
-func (s outsiders) Standing(context.Context) (st archive.Standing, err error) {
+// State implements archive.Source.
+func (s outsiders) State(context.Context) (st archive.State, err error) {
 	var certs [][]byte
 	for _, c := range s.certificates() {
 		certs = append(certs, c.DER)

@@ -134,6 +134,6 @@ func (c *cluster) drain(ctx context.Context) error {
 
 // bare applies commands of the entries' size to raft alone.
 func bare(ctx context.Context, b *replica.Bare, workers int, rest, d time.Duration) (load, error) {
-	data := make([]byte, EntrySize)
+	data := make([]byte, entrySize)
 	return spell(ctx, workers, rest, d, func(context.Context, int) error { return b.Apply(data) }, nil)
 }

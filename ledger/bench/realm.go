@@ -90,9 +90,9 @@ func pairKey(what string, holder exchange.Dept) string {
 	return ledger.ID(d[:16]).String()
 }
 
-// founding returns the frames that make a ledger in which everyone may answer
+// bootstrapFrames returns the frames that make a ledger in which everyone may answer
 // its asker, with the nodes at their raft addresses.
-func (r *realm) founding(e gm.Engine, addrs map[exchange.Dept]string) ([][]byte, error) {
+func (r *realm) bootstrapFrames(e gm.Engine, addrs map[exchange.Dept]string) ([][]byte, error) {
 	set := func(author exchange.Dept, c ledger.FactChange) ledger.Entry {
 		c.Action = ledger.Set
 		return ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: ledger.NewID(), Author: author, Fact: &c}
@@ -137,11 +137,11 @@ func (r *realm) founding(e gm.Engine, addrs map[exchange.Dept]string) ([][]byte,
 	return frames, nil
 }
 
-// EntrySize is how many bytes each entry of a run has.
-const EntrySize = 600
+// entrySize is how many bytes each entry of a run has.
+const entrySize = 600
 
 // newAccess returns what holder's entries have in common: an allowed answer to
-// its asker that rests on the present version of everything, padded to EntrySize.
+// its asker that rests on the present version of everything, padded to entrySize.
 func newAccess(ctx context.Context, l *ledger.Ledger, holder exchange.Dept) (ledger.Access, error) {
 	a := ledger.Access{Holder: holder, Requester: asker(holder), Class: "c", Outcome: exchange.Allowed,
 		Request: gm.Digest{1}, Response: gm.Digest{2}, Body: gm.Digest{3}, HolderTag: ledger.Tag{4}, RequesterTag: ledger.Tag{5},
@@ -179,12 +179,12 @@ func newAccess(ctx context.Context, l *ledger.Ledger, holder exchange.Dept) (led
 	for range 4 { // a longer class also lengthens the head of its encoding
 		e := newEntry(a)
 		b, err := e.Encode()
-		if err != nil || len(b) == EntrySize {
+		if err != nil || len(b) == entrySize {
 			return a, err
 		}
-		a.Class = strings.Repeat("c", max(1, len(a.Class)+EntrySize-len(b)))
+		a.Class = strings.Repeat("c", max(1, len(a.Class)+entrySize-len(b)))
 	}
-	return a, fmt.Errorf("entries cannot be padded to %d bytes", EntrySize)
+	return a, fmt.Errorf("entries cannot be padded to %d bytes", entrySize)
 }
 
 // newEntry is one entry with an id, a response and a subject of its own.

@@ -180,11 +180,11 @@ func (m *measuring) round(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	paced, err := m.alone(ctx, true, pace, 2*part)
+	paced, err := m.alone(ctx, true, idleTime, 2*part)
 	if err != nil {
 		return err
 	}
-	barePaced, err := bare(ctx, m.bare, 1, pace, 2*part)
+	barePaced, err := bare(ctx, m.bare, 1, idleTime, 2*part)
 	if err != nil {
 		return fmt.Errorf("bare raft: %w", err)
 	}
@@ -206,9 +206,9 @@ func (m *measuring) round(ctx context.Context) error {
 	return nil
 }
 
-// pace is a rest in which the nodes fall idle, as they do between
+// idleTime is a rest in which the nodes fall idle, as they do between
 // the accesses of a department that has a few a second.
-const pace = 5 * time.Millisecond
+const idleTime = 5 * time.Millisecond
 
 // alone appends one after the other on the leading node or on another one. On a busy
 // machine leadership may be on its way from a node whose disk is slow.
@@ -260,7 +260,7 @@ func (m *measuring) committed() (n uint64) {
 }
 
 func (m *measuring) report() Report {
-	r := Report{Appenders: m.o.Appenders, Cores: m.cores, EntryBytes: EntrySize, Entries: m.many.entries,
+	r := Report{Appenders: m.o.Appenders, Cores: m.cores, EntryBytes: entrySize, Entries: m.many.entries,
 		Checked: m.did, Rounds: m.rounds,
 		LimitRatio:       median(m.rounds, func(r Round) float64 { return r.LimitRatio }),
 		LatencyRatio:     median(m.rounds, func(r Round) float64 { return r.LatencyRatio }),

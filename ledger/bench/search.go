@@ -103,7 +103,7 @@ func (s *single) buildIndex(ctx context.Context, dir string, r *SearchReport) (*
 		return nil, err
 	}
 	var listed atomic.Uint64
-	s.told = func(leaves []ledger.Told) {
+	s.told = func(leaves []ledger.VerifiedLeaf) {
 		for _, l := range leaves {
 			list(x, l.Index, l.Entry, l.Hash)
 			listed.Store(l.Index + 1)

@@ -53,7 +53,7 @@ type single struct {
 	realm *realm
 	path  string
 	store *store.Store
-	told  func([]ledger.Told) // of each entry; may be nil
+	told  func([]ledger.VerifiedLeaf) // of each entry; may be nil
 	*ledger.Ledger
 }
 
@@ -135,7 +135,7 @@ func fill(ctx context.Context, path string, entries int, r *SizeReport, progress
 }
 
 func (s *single) feed(ctx context.Context, entries int, r *SizeReport, progress func(string, ...any)) error {
-	founding, err := s.realm.founding(gm.Emmansun(), map[exchange.Dept]string{})
+	founding, err := s.realm.bootstrapFrames(gm.Emmansun(), map[exchange.Dept]string{})
 	if err != nil {
 		return err
 	}
@@ -191,7 +191,7 @@ func (s *single) feed(ctx context.Context, entries int, r *SizeReport, progress 
 	if late := s.Ledger.Stats().LateFrames; late > 0 {
 		return fmt.Errorf("%d frames were left out: filling took longer than the ten minutes for which a ledger goes on without a witness of its time; take fewer entries, or a machine that is not busy", late)
 	}
-	r.Entries, r.EntryBytes = entries, EntrySize
+	r.Entries, r.EntryBytes = entries, entrySize
 	r.ApplyPerSecond = float64(entries) / time.Since(started).Seconds()
 	if err := s.cosign(ctx); err != nil {
 		return err

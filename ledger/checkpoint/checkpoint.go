@@ -21,9 +21,9 @@ import (
 	"xinqiao/crypto/gm"
 )
 
-// MaxNote bounds what Parse looks at, in bytes: 150 cosigning departments and
+// maxNote bounds what Parse looks at, in bytes: 150 cosigning departments and
 // room to spare.
-const MaxNote = 64 << 10
+const maxNote = 64 << 10
 
 // ErrFormat reports text that is not exactly the one form of a checkpoint.
 var ErrFormat = errors.New("not a checkpoint note")
@@ -44,8 +44,8 @@ func (c Checkpoint) Body() []byte {
 // lines included: nothing that is signed may go unread.
 func ParseBody(b []byte) (Checkpoint, error) {
 	var c Checkpoint
-	if len(b) > MaxNote || !utf8.Valid(b) {
-		return c, fmt.Errorf("%w: over %d bytes or not UTF-8", ErrFormat, MaxNote)
+	if len(b) > maxNote || !utf8.Valid(b) {
+		return c, fmt.Errorf("%w: over %d bytes or not UTF-8", ErrFormat, maxNote)
 	}
 	lines := strings.Split(string(b), "\n")
 	if len(lines) != 4 || lines[3] != "" {
@@ -109,8 +109,8 @@ func (n Note) Encode() []byte {
 // Parse reads a note in its one form. It says nothing about the signatures: a
 // note without any parses, and Verify refuses it.
 func Parse(b []byte) (Note, error) {
-	if len(b) > MaxNote {
-		return Note{}, fmt.Errorf("%w: %d bytes, over the limit of %d", ErrFormat, len(b), MaxNote)
+	if len(b) > maxNote {
+		return Note{}, fmt.Errorf("%w: %d bytes, over the limit of %d", ErrFormat, len(b), maxNote)
 	}
 	body, rest, ok := bytes.Cut(b, []byte("\n\n"))
 	if !ok {

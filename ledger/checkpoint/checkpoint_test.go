@@ -122,7 +122,7 @@ func TestMalformedNotes(t *testing.T) {
 		"not ended":         good[:len(good)-1],
 		"empty last line":   good + "\n",
 		"no padding":        replace(good, "=\n\n", "\n\n"),
-		"oversize":          good + string(bytes.Repeat([]byte("x"), MaxNote)),
+		"oversize":          good + string(bytes.Repeat([]byte("x"), maxNote)),
 	} {
 		if text == good {
 			t.Errorf("%s: the case changes nothing", name)
@@ -208,7 +208,7 @@ func TestASplitVerdictIsRefused(t *testing.T) {
 	n := cosigned(t, head, who...)
 	n.Cosignatures[1].Sig[5] ^= 1
 	valid, err := Verify([]gm.Engine{yes{gm.Emmansun()}, gm.Tjfoc()}, n, keys, 2)
-	if !errors.Is(err, ErrSplit) || !errors.Is(err, ErrQuorum) || len(valid) != 1 {
+	if !errors.Is(err, errSplit) || !errors.Is(err, ErrQuorum) || len(valid) != 1 {
 		t.Errorf("got %v, %v: want one valid, ErrSplit", valid, err)
 	}
 }

@@ -18,9 +18,9 @@ const Domain = "xinqiao/cosignature/v1"
 var (
 	// ErrQuorum reports a note with too few valid cosignatures.
 	ErrQuorum = errors.New("too few departments cosigned the checkpoint")
-	// ErrSplit reports that the engines disagree about a cosignature, so that
+	// errSplit reports that the engines disagree about a cosignature, so that
 	// it was not counted.
-	ErrSplit = errors.New("the engines disagree about a cosignature")
+	errSplit = errors.New("the engines disagree about a cosignature")
 )
 
 // Signer signs with a department's key; crypto/keyring provides it.
@@ -92,7 +92,7 @@ func Verify(engines []gm.Engine, n Note, keys map[string]gm.PublicKey, q int) (v
 	case len(valid) >= q:
 		return valid, nil
 	case split:
-		return valid, fmt.Errorf("%d of %d: %w: %w", len(valid), q, ErrQuorum, ErrSplit)
+		return valid, fmt.Errorf("%d of %d: %w: %w", len(valid), q, ErrQuorum, errSplit)
 	}
 	return valid, fmt.Errorf("%d of %d: %w", len(valid), q, ErrQuorum)
 }

@@ -197,8 +197,8 @@ func (x *Index) Open(author exchange.Dept, entry string, d Detail) {
 	}
 }
 
-// Look has author's viewing found by who has looked, and at whom and what. It comes after its row.
-func (x *Index) Look(author exchange.Dept, entry string, v exchange.Viewing) {
+// AddViewing has author's viewing found by who has looked, and at whom and what. It comes after its row.
+func (x *Index) AddViewing(author exchange.Dept, entry string, v exchange.Viewing) {
 	x.replace(author, entry, recordOfViewing(v))
 }
 

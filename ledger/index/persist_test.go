@@ -121,7 +121,7 @@ func randomEntry(r *rand.Rand, i uint64) func(*Index) {
 		case 2:
 			x.Dispose("zhujian", "minzheng", earlier, exchange.Disposed{How: "deleted", Entry: i, Time: added.Time})
 		case 3:
-			x.Look("minzheng", added.Entry, exchange.Viewing{By: "op1", For: map[string]string{exchange.LookedFor: "m"}})
+			x.AddViewing("minzheng", added.Entry, exchange.Viewing{By: "op1", For: map[string]string{exchange.LookedFor: "m"}})
 		case 4, 5:
 			x.Open("minzheng", earlier, d)
 		default:

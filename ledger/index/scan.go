@@ -97,7 +97,8 @@ func (m *matcher) matchesGroup(s *summary, g *group) bool {
 	return (q.Dept == "" || slices.ContainsFunc(m.departments(s, g, &scratch), listed)) &&
 		among(requester, q.Requester) && among(holder, q.Holder) &&
 		(q.Party == "" || requester == q.Party || holder == q.Party) &&
-		(q.Outcome == exchange.Undecided || g.outcome == q.Outcome) && (q.Kind == "" && m.looks(kind) || kind == q.Kind)
+		(q.Outcome == exchange.Undecided || g.outcome == q.Outcome) && (q.Kind == "" && m.selectsKind(kind) ||
+		kind == q.Kind)
 }
 
 // departments returns the departments under which the query finds the rows of g. Operator names are unique only
@@ -114,9 +115,9 @@ func (m *matcher) departments(s *summary, g *group, scratch *[3]uint16) []uint16
 	return scratch[:1]
 }
 
-// looks reports whether a query that names no kind asks for rows of this kind: who only wants to
+// selectsKind reports whether a query that names no kind asks for rows of this kind: who only wants to
 // know what was done with a person's data, or in a case, does not get who has looked for it too.
-func (m *matcher) looks(kind string) bool {
+func (m *matcher) selectsKind(kind string) bool {
 	return kind != ledger.KindView.String() || m.q.Operator != "" || len(m.terms) == 0
 }
 

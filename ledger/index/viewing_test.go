@@ -26,7 +26,7 @@ func TestViewings(t *testing.T) {
 		r := row(uint64(i+1), "minzheng", "", "", exchange.Undecided)
 		r.Kind, r.Viewing, entries = "view", &exchange.Viewing{Action: "search"}, append(entries, r.Entry)
 		x.Add(r)
-		x.Look(r.Author, r.Entry, v)
+		x.AddViewing(r.Author, r.Entry, v)
 	}
 	want := func(q exchange.LedgerQuery, rows ...uint64) {
 		t.Helper()
@@ -68,7 +68,7 @@ func TestOperatorOfDepartment(t *testing.T) {
 	view := row(2, "minzheng", "", "", exchange.Undecided)
 	view.Kind = "view"
 	x.Add(view)
-	x.Look(view.Author, view.Entry, exchange.Viewing{Sight: exchange.ByOfficer, By: "op-0417"})
+	x.AddViewing(view.Author, view.Entry, exchange.Viewing{Sight: exchange.ByOfficer, By: "op-0417"})
 	for dept, want := range map[exchange.Dept][]uint64{"zhujian": {0}, "minzheng": {2, 1}, "": {2, 1, 0}} {
 		if got := all(t, x, exchange.LedgerQuery{Dept: dept, Operator: "op-0417"}); !slices.Equal(got, want) {
 			t.Errorf("department %q: rows %v, want %v", dept, got, want)

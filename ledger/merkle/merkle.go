@@ -22,8 +22,8 @@ var (
 	ErrProof = errors.New("invalid Merkle proof")
 	// ErrRange reports an index or a size that the tree does not have.
 	ErrRange = errors.New("outside the tree")
-	// ErrTile reports a stored tile that is not one.
-	ErrTile = errors.New("a stored tile is damaged")
+	// errTile reports a stored tile that is not one.
+	errTile = errors.New("a stored tile is damaged")
 )
 
 // LeafHash returns SM3(0x00 || data): the hash of one leaf.

@@ -78,14 +78,14 @@ func (t *tile) encode() []byte {
 // one, and returns its root.
 func CheckTile(e gm.Engine, b []byte) (root gm.Digest, err error) {
 	if len(b) != TileSize {
-		return root, fmt.Errorf("a tile of %d bytes: %w", len(b), ErrTile)
+		return root, fmt.Errorf("a tile of %d bytes: %w", len(b), errTile)
 	}
 	var t tile
 	for i := range uint64(TileWidth) {
 		root, _ = t.add(e, i, nodeOf(b, 0, i))
 	}
 	if string(t.encode()) != string(b) {
-		return root, fmt.Errorf("its rows do not follow from the lowest: %w", ErrTile)
+		return root, fmt.Errorf("its rows do not follow from the lowest: %w", errTile)
 	}
 	return root, nil
 }
@@ -102,7 +102,7 @@ func Hashes(b []byte) []byte { return b[:TileWidth*gm.HashSize] }
 // FromHashes returns the stored form of the tile with this lowest row.
 func FromHashes(e gm.Engine, row []byte) ([]byte, error) {
 	if len(row) != TileWidth*gm.HashSize {
-		return nil, fmt.Errorf("a row of %d bytes: %w", len(row), ErrTile)
+		return nil, fmt.Errorf("a row of %d bytes: %w", len(row), errTile)
 	}
 	var t tile
 	for i := range uint64(TileWidth) {

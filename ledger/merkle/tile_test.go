@@ -110,7 +110,7 @@ func TestTileLosses(t *testing.T) {
 	} {
 		s, tree := stock(t, e, all, 2*TileWidth)
 		harm(s)
-		if _, err := tree.Leaf(3); !errors.Is(err, errNoTile) && !errors.Is(err, ErrTile) {
+		if _, err := tree.Leaf(3); !errors.Is(err, errNoTile) && !errors.Is(err, errTile) {
 			t.Errorf("%s: leaf: %v", name, err)
 		}
 		if _, err := tree.Inclusion(3, 300); err == nil {
@@ -143,13 +143,13 @@ func TestCheckTile(t *testing.T) {
 		bad := append([]byte(nil), b...)
 		bit := rapid.IntRange(TileWidth*gm.HashSize*8, len(bad)*8-1).Draw(rt, "bit") // above the lowest row
 		bad[bit/8] ^= 1 << (bit % 8)
-		if _, err := CheckTile(e, bad); !errors.Is(err, ErrTile) {
+		if _, err := CheckTile(e, bad); !errors.Is(err, errTile) {
 			rt.Fatalf("bit %d: %v", bit, err)
 		}
 	})
 	low := append([]byte(nil), b...)
 	low[5] ^= 1
-	if _, err := CheckTile(e, low); !errors.Is(err, ErrTile) {
+	if _, err := CheckTile(e, low); !errors.Is(err, errTile) {
 		t.Errorf("a leaf hash changed: %v", err)
 	}
 }

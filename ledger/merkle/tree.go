@@ -220,7 +220,7 @@ func (t *Tree) stored(id tileID) ([]byte, error) {
 		return nil, fmt.Errorf("tile %d of level %d: %w", id.index, id.level, err)
 	}
 	if len(b) != TileSize {
-		return nil, fmt.Errorf("tile %d of level %d has %d bytes: %w", id.index, id.level, len(b), ErrTile)
+		return nil, fmt.Errorf("tile %d of level %d has %d bytes: %w", id.index, id.level, len(b), errTile)
 	}
 	return b, nil
 }

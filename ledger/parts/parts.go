@@ -13,13 +13,13 @@ import (
 	"xinqiao/crypto/gm"
 )
 
-// Domain separates the digests of parts from all other hashes.
-const Domain = "xinqiao/part/v1"
+// domain separates the digests of parts from all other hashes.
+const domain = "xinqiao/part/v1"
 
 // Limits, in bytes.
 const (
-	MaxPart     = 48 << 10      // an encoded part
-	MaxDocument = canon.MaxSize // the data under one root
+	maxPart     = 48 << 10      // an encoded part
+	maxDocument = canon.MaxSize // the data under one root
 )
 
 // fanout is the number of branches of a part: one for each value of a hexadecimal digit of the key.
@@ -41,13 +41,13 @@ type Part struct {
 }
 
 // Digest returns the name of an encoded part.
-func Digest(e gm.Engine, encoded []byte) gm.Digest { return e.Sum(gm.Preimage(Domain, encoded)) }
+func Digest(e gm.Engine, encoded []byte) gm.Digest { return e.Sum(gm.Preimage(domain, encoded)) }
 
 // Decode reads an encoded part.
 func Decode(encoded []byte) (Part, error) {
 	var p Part
-	if len(encoded) > MaxPart {
-		return Part{}, fmt.Errorf("%w: %d bytes are over the limit of %d", ErrMalformed, len(encoded), MaxPart)
+	if len(encoded) > maxPart {
+		return Part{}, fmt.Errorf("%w: %d bytes are over the limit of %d", ErrMalformed, len(encoded), maxPart)
 	}
 	if err := canon.Unmarshal(encoded, &p); err != nil {
 		return Part{}, fmt.Errorf("%w: %w", ErrMalformed, err)

@@ -58,7 +58,7 @@ func TestRecordsAreFoundAndJoinedInOrder(t *testing.T) {
 				t.Fatalf("%d records: one is not found: %v", count, err)
 			}
 		}
-		if data, err := src.Find(tree.Root, e.Sum(nil)); err != nil || len(data) > MaxDocument/8 {
+		if data, err := src.Find(tree.Root, e.Sum(nil)); err != nil || len(data) > maxDocument/8 {
 			t.Errorf("%d records: an unknown key finds %d bytes, %v", count, len(data), err)
 		}
 		slices.SortStableFunc(records, func(a, b Record) int { return bytes.Compare(a.Key[:], b.Key[:]) })
@@ -130,7 +130,7 @@ func TestHostileTreesAreRefused(t *testing.T) {
 			t.Errorf("%s: %v, %v", name, joined, found)
 		}
 	}
-	bomb := OfText(e, make([]byte, MaxDocument+1))
+	bomb := OfText(e, make([]byte, maxDocument+1))
 	if _, err := bomb.Source(e).Text(bomb.Root); !errors.Is(err, ErrMalformed) {
 		t.Errorf("text over the limit: %v", err)
 	}

@@ -30,7 +30,7 @@ func (s Source) Join(root gm.Digest) ([]byte, error) {
 			pending = append(pending, children[len(children)-1-i])
 		}
 		data = append(data, p.Data...)
-		if len(data) > MaxDocument || visits+len(pending) > maxVisits {
+		if len(data) > maxDocument || visits+len(pending) > maxVisits {
 			return nil, fmt.Errorf("%w: the document is too large", ErrMalformed)
 		}
 	}
@@ -70,11 +70,11 @@ func (s Source) Text(root gm.Digest) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
-	text, err := io.ReadAll(io.LimitReader(r, MaxDocument+1))
+	text, err := io.ReadAll(io.LimitReader(r, maxDocument+1))
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
-	if len(text) > MaxDocument {
+	if len(text) > maxDocument {
 		return nil, fmt.Errorf("%w: the document is too large", ErrMalformed)
 	}
 	return text, nil

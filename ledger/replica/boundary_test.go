@@ -79,7 +79,7 @@ func TestAppendAtSnapshotBoundary(t *testing.T) {
 func TestBoundaryEntryCannotBeReplicated(t *testing.T) {
 	t.Parallel()
 	request := &raft.AppendEntriesRequest{Term: 2, PrevLogEntry: 6, Entries: []*raft.Log{boundaryEntry(7, 2)}}
-	if err := acceptableEntries(request); !errors.Is(err, ErrRPC) {
-		t.Errorf("got %v, want %v", err, ErrRPC)
+	if err := acceptableEntries(request); !errors.Is(err, errRPC) {
+		t.Errorf("got %v, want %v", err, errRPC)
 	}
 }

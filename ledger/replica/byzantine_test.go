@@ -102,7 +102,7 @@ func TestByzantineOverwrite(t *testing.T) {
 	}
 	select {
 	case err := <-c.node(victim).Fatal():
-		if !errors.Is(err, ErrCommitted) {
+		if !errors.Is(err, errCommitted) {
 			t.Errorf("the victim stops with %v", err)
 		}
 	case <-time.After(wait.Timeout):

@@ -584,7 +584,7 @@ func TestOpenRefuses(t *testing.T) {
 	} {
 		bad := good
 		spoil(&bad)
-		if _, err := Open(bad, &recorder{}, c, listen(t, c.name, "aa", "127.0.0.1:0"), dialAs(c.name, "aa")); !errors.Is(err, ErrConfig) {
+		if _, err := Open(bad, &recorder{}, c, listen(t, c.name, "aa", "127.0.0.1:0"), dialAs(c.name, "aa")); !errors.Is(err, errConfig) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -12,9 +12,9 @@ import (
 	"xinqiao/exchange"
 )
 
-// ErrCommand: a committed log entry is not one of this program's commands, or
+// errCommand: a committed log entry is not one of this program's commands, or
 // its bytes are not those that the leader proposed.
-var ErrCommand = errors.New("log entry is not a command of this ledger")
+var errCommand = errors.New("log entry is not a command of this ledger")
 
 // mark goes with every command as the log entry's Extensions: a checksum over
 // the data, because raft-wal does not check what it reads, and who proposed it.
@@ -81,7 +81,7 @@ func (m *fsm) apply(l *raft.Log) error {
 		return err
 	}
 	if proposer(l) == "" {
-		return m.fault.set(fmt.Errorf("position %d: %w: checksum or proposer is wrong", l.Index, ErrCommand))
+		return m.fault.set(fmt.Errorf("position %d: %w: checksum or proposer is wrong", l.Index, errCommand))
 	}
 	if err := m.applier.ApplyBatch(l.Index, l.Data); err != nil {
 		return m.fault.set(fmt.Errorf("apply position %d: %w", l.Index, err))

@@ -15,13 +15,13 @@ import (
 
 // Errors of the guard in front of the raft log. Each stops the node.
 var (
-	// ErrCommitted: something asked to delete entries that were committed.
-	ErrCommitted = errors.New("committed log entries must not be deleted")
-	// ErrNotElected: this node was about to write a command of its own in a term
+	// errCommitted: something asked to delete entries that were committed.
+	errCommitted = errors.New("committed log entries must not be deleted")
+	// errNotElected: this node was about to write a command of its own in a term
 	// in which it was not elected (hashicorp/raft #695).
-	ErrNotElected = errors.New("own command in a term this node was not elected in")
-	// ErrDisk: the raft log or the votes could not be written, or the log not be read.
-	ErrDisk = errors.New("the disk failed")
+	errNotElected = errors.New("own command in a term this node was not elected in")
+	// errDisk: the raft log or the votes could not be written, or the log not be read.
+	errDisk = errors.New("the disk failed")
 )
 
 // raftLog is what the guard needs of raft-wal.
@@ -63,7 +63,7 @@ func (g *guard) GetLog(index uint64, l *raft.Log) error {
 		return raft.ErrLogNotFound
 	}
 	if err = getLog(g.WAL, index, l); err != nil && !errors.Is(err, raft.ErrLogNotFound) {
-		return g.fault.set(fmt.Errorf("raft log at position %d: %w: %w", index, ErrDisk, logError(g.dir, err)))
+		return g.fault.set(fmt.Errorf("raft log at position %d: %w: %w", index, errDisk, logError(g.dir, err)))
 	}
 	return err
 }
@@ -81,11 +81,11 @@ func (g *guard) StoreLogs(logs []*raft.Log) error {
 	}
 	for _, l := range logs {
 		if l.Type == raft.LogCommand && proposer(l) == g.self && !g.votes.electable(l.Term, g.addr) {
-			return g.fault.set(fmt.Errorf("position %d, term %d: %w", l.Index, l.Term, ErrNotElected))
+			return g.fault.set(fmt.Errorf("position %d, term %d: %w", l.Index, l.Term, errNotElected))
 		}
 	}
 	if err := g.WAL.StoreLogs(logs); err != nil {
-		return g.fault.set(fmt.Errorf("raft log: %w: %w", ErrDisk, logError(g.dir, err)))
+		return g.fault.set(fmt.Errorf("raft log: %w: %w", errDisk, logError(g.dir, err)))
 	}
 	return nil
 }
@@ -97,11 +97,11 @@ func (g *guard) DeleteRange(low, high uint64) error {
 		return err
 	}
 	if applied := g.applied.Load(); max(low, g.kept.Load()+1) <= min(high, applied) {
-		return g.fault.set(fmt.Errorf("delete %d to %d with %d applied: %w", low, high, applied, ErrCommitted))
+		return g.fault.set(fmt.Errorf("delete %d to %d with %d applied: %w", low, high, applied, errCommitted))
 	}
 	g.crash("log-before-delete")
 	if err := g.WAL.DeleteRange(low, high); err != nil {
-		return g.fault.set(fmt.Errorf("raft log: %w: %w", ErrDisk, logError(g.dir, err)))
+		return g.fault.set(fmt.Errorf("raft log: %w: %w", errDisk, logError(g.dir, err)))
 	}
 	g.crash("log-after-delete")
 	return nil

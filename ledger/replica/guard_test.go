@@ -81,17 +81,17 @@ func TestCommittedEntriesAreNotDeleted(t *testing.T) {
 	}
 	for _, low := range []uint64{6, 1} {
 		g.fault = newFault()
-		if err := g.DeleteRange(low, 8); !errors.Is(err, ErrCommitted) {
+		if err := g.DeleteRange(low, 8); !errors.Is(err, errCommitted) {
 			t.Errorf("from %d: %v", low, err)
 		}
-		if err := g.fault.get(); !errors.Is(err, ErrCommitted) {
+		if err := g.fault.get(); !errors.Is(err, errCommitted) {
 			t.Errorf("from %d: fault %v", low, err)
 		}
 	}
 	if last, _ := g.LastIndex(); last != 8 {
 		t.Errorf("last index %d", last)
 	}
-	if err := g.StoreLog(command(9, 2, "bb")); !errors.Is(err, ErrCommitted) {
+	if err := g.StoreLog(command(9, 2, "bb")); !errors.Is(err, errCommitted) {
 		t.Errorf("a write after the fault: %v", err)
 	}
 	// Without the guard the library's store obeys.
@@ -112,22 +112,22 @@ func TestFirstFailedWriteIsTheLast(t *testing.T) {
 			t.Fatal(err)
 		}
 		raw.fail = failed
-		if err := write(g); !errors.Is(err, failed) || !errors.Is(err, ErrDisk) {
+		if err := write(g); !errors.Is(err, failed) || !errors.Is(err, errDisk) {
 			t.Errorf("%s: %v", name, err)
 		}
 		select {
 		case err := <-g.fault.ch:
-			if !errors.Is(err, ErrDisk) {
+			if !errors.Is(err, errDisk) {
 				t.Errorf("%s: fatal %v", name, err)
 			}
 		default:
 			t.Errorf("%s: nothing told the node to stop", name)
 		}
 		// The disk works again, and must not be believed.
-		if err := write(g); !errors.Is(err, ErrDisk) {
+		if err := write(g); !errors.Is(err, errDisk) {
 			t.Errorf("%s: second write: %v", name, err)
 		}
-		if err := g.votes.SetUint64([]byte(keyTerm), 9); !errors.Is(err, ErrDisk) {
+		if err := g.votes.SetUint64([]byte(keyTerm), 9); !errors.Is(err, errDisk) {
 			t.Errorf("%s: vote after the fault: %v", name, err)
 		}
 	}
@@ -145,7 +145,7 @@ func TestUnreadableLogStops(t *testing.T) {
 		t.Errorf("behind the end: %v, fault %v", err, g.fault.get())
 	}
 	raw.fail = errors.New("input/output error")
-	if err := g.GetLog(1, &raft.Log{}); !errors.Is(err, ErrDisk) || !errors.Is(g.fault.get(), ErrDisk) {
+	if err := g.GetLog(1, &raft.Log{}); !errors.Is(err, errDisk) || !errors.Is(g.fault.get(), errDisk) {
 		t.Errorf("unreadable: %v, fault %v", err, g.fault.get())
 	}
 }
@@ -167,7 +167,7 @@ func TestOwnCommandNeedsOwnElection(t *testing.T) {
 	if err := g.StoreLog(command(3, 4, "bb")); err != nil {
 		t.Errorf("another's entry: %v", err)
 	}
-	if err := g.StoreLog(own(4, 4)); !errors.Is(err, ErrNotElected) {
+	if err := g.StoreLog(own(4, 4)); !errors.Is(err, errNotElected) {
 		t.Errorf("term 4 is not this node's: %v", err)
 	}
 	if last, _ := g.LastIndex(); last != 3 {
@@ -176,7 +176,7 @@ func TestOwnCommandNeedsOwnElection(t *testing.T) {
 
 	g, _ = newGuard(t)
 	vote(t, g.votes, 4, "bb:1")
-	if err := g.StoreLog(own(1, 4)); !errors.Is(err, ErrNotElected) {
+	if err := g.StoreLog(own(1, 4)); !errors.Is(err, errNotElected) {
 		t.Errorf("voted for another: %v", err)
 	}
 }
@@ -198,14 +198,14 @@ func TestHaltedNodeHearsOfATerm(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	g.fault.set(ErrCommitted)
+	g.fault.set(errCommitted)
 	if err := (raftVotes{g.votes}).SetUint64([]byte(keyTerm), 4); err != nil {
 		t.Errorf("the term: %v", err)
 	}
 	if term, err := g.votes.GetUint64([]byte(keyTerm)); err != nil || term != 4 {
 		t.Errorf("term %d, %v", term, err)
 	}
-	if err := errors.Join(g.votes.SetUint64([]byte(keyVoteTerm), 4), g.votes.Set([]byte(keyVoteFor), []byte("cc:1"))); !errors.Is(err, ErrCommitted) {
+	if err := errors.Join(g.votes.SetUint64([]byte(keyVoteTerm), 4), g.votes.Set([]byte(keyVoteFor), []byte("cc:1"))); !errors.Is(err, errCommitted) {
 		t.Errorf("a vote: %v", err)
 	}
 	if after, err := os.ReadFile(g.votes.path); err != nil || string(after) != string(before) {
@@ -278,13 +278,13 @@ func TestVoteThatCannotBeWritten(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := s.SetUint64([]byte(keyTerm), 1); !errors.Is(err, ErrDisk) {
+	if err := s.SetUint64([]byte(keyTerm), 1); !errors.Is(err, errDisk) {
 		t.Errorf("write: %v", err)
 	}
 	if term, _ := s.GetUint64([]byte(keyTerm)); term != 0 {
 		t.Errorf("term %d was never written", term)
 	}
-	if err := f.get(); !errors.Is(err, ErrDisk) {
+	if err := f.get(); !errors.Is(err, errDisk) {
 		t.Errorf("fault: %v", err)
 	}
 }

@@ -54,7 +54,7 @@ func (r *Replica) signOfLoss(st stores, last uint64) (string, error) {
 	} else if err != nil && last > 0 {
 		return "", fmt.Errorf("read the raft log: %w", err)
 	}
-	order, err := Recovering(r.cfg.Dir)
+	order, err := recovering(r.cfg.Dir)
 	if err != nil || order != nil { // the authority has accepted whatever this node has lost
 		return "", err
 	}

@@ -89,7 +89,7 @@ func (rec Recovery) write(dir string, log *wal.WAL, snapshot *raft.SnapshotMeta,
 		if err := replaceFile(path, rec.Order, func(string) {}); err != nil {
 			return err
 		}
-		return votesAgain(dir)
+		return resumeVoting(dir)
 	}
 	if exists(mark) && (last.index == 0 || last.index < rec.Applied) {
 		// Any other node that has forgotten may go on: what it forgot is lost with the others.
@@ -117,13 +117,13 @@ func (rec Recovery) write(dir string, log *wal.WAL, snapshot *raft.SnapshotMeta,
 		return err
 	}
 	if err := log.StoreLogs([]*raft.Log{{Index: last.index + 1, Term: term, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(conf)}}); err != nil {
-		return fmt.Errorf("raft log: %w: %w", ErrDisk, err)
+		return fmt.Errorf("raft log: %w: %w", errDisk, err)
 	}
-	return votesAgain(dir) // last: until it is alone it must not vote
+	return resumeVoting(dir) // last: until it is alone it must not vote
 }
 
-// votesAgain takes away the marks of a node that has forgotten.
-func votesAgain(dir string) error {
+// resumeVoting takes away the marks of a node that has forgotten.
+func resumeVoting(dir string) error {
 	return errors.Join(os.RemoveAll(filepath.Join(dir, suspectFile)), os.RemoveAll(filepath.Join(dir, rejoinFile)),
 		durable.SyncDir(dir))
 }
@@ -186,9 +186,9 @@ func alone(conf raft.Configuration, self exchange.Dept) bool {
 	return voters == 1
 }
 
-// Recovering returns the order by which the node of dir goes on alone, nil when there
+// recovering returns the order by which the node of dir goes on alone, nil when there
 // is none that the ledger lacks.
-func Recovering(dir string) ([]byte, error) {
+func recovering(dir string) ([]byte, error) {
 	b, err := os.ReadFile(filepath.Join(dir, recoveryFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -199,7 +199,7 @@ func Recovering(dir string) ([]byte, error) {
 // recovered puts the order of a recovery on the ledger before anything else is, and
 // reports whether the leader may go on.
 func (r *Replica) recovered() bool {
-	order, err := Recovering(r.cfg.Dir)
+	order, err := recovering(r.cfg.Dir)
 	if err != nil || order == nil {
 		return err == nil
 	}

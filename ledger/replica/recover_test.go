@@ -61,7 +61,7 @@ func TestRecover(t *testing.T) {
 	if err := Recover(c.nodes["dd"].dir, Recovery{Self: "dd", Order: []byte("order")}); !errors.Is(err, ErrNoVoter) {
 		t.Errorf("a replica goes on: %v", err)
 	}
-	if last, _ := Recovering(n.dir); last != nil {
+	if last, _ := recovering(n.dir); last != nil {
 		t.Errorf("what was refused has left %q", last)
 	}
 	if err := Recover(n.dir, rec); err != nil {
@@ -102,7 +102,7 @@ func TestRecover(t *testing.T) {
 	if got := n.applier.all(); !slices.Equal(got, []string{"genesis", "one", "order", "two"}) {
 		t.Errorf("in this order: %q", got)
 	}
-	if last, _ := Recovering(n.dir); last != nil {
+	if last, _ := recovering(n.dir); last != nil {
 		t.Error("the order is still to be recorded")
 	}
 	c.setBehind("dd", false)

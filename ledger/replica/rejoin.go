@@ -113,8 +113,8 @@ const (
 
 func (m *mute) muted() bool { return m.on.Load() }
 
-// heard notes what a leader says; messages of one leader come in order.
-func (m *mute) heard(command any) {
+// received notes what a leader says; messages of one leader come in order.
+func (m *mute) received(command any) {
 	c, ok := command.(*raft.AppendEntriesRequest)
 	if !ok || !m.muted() {
 		return
@@ -206,7 +206,7 @@ func (r *Replica) rejoinLoop() {
 			rounds = 0
 		}
 	}
-	if err := votesAgain(r.cfg.Dir); err != nil {
+	if err := resumeVoting(r.cfg.Dir); err != nil {
 		r.cfg.Log.Error("this node has caught up and stays out of elections", "err", err)
 		return
 	}

@@ -24,8 +24,8 @@ import (
 
 // Errors of Open.
 var (
-	// ErrConfig: the configuration cannot make a replica.
-	ErrConfig = errors.New("replica configuration")
+	// errConfig: the configuration cannot make a replica.
+	errConfig = errors.New("replica configuration")
 	// ErrLocked: another process uses the directory.
 	ErrLocked = errors.New("replica directory is in use")
 	// ErrLogBehind: the raft log ends before what the ledger has applied. A part
@@ -166,7 +166,7 @@ type Replica struct {
 	once    sync.Once
 	workers sync.WaitGroup
 
-	pace     pace
+	pace     writeLatency
 	mute     mute
 	fetching atomic.Bool // the ledger is being fetched up to a snapshot
 	yielded  time.Time   // when this node last handed over for its disk; the leader's duties alone use it
@@ -203,7 +203,7 @@ func Open(cfg Config, a Applier, f Forwarder, l net.Listener, dial Dial) (*Repli
 		return nil, err
 	}
 	if a == nil || f == nil || l == nil || dial == nil {
-		return nil, fmt.Errorf("%w: applier, forwarder, listener and dial must be given", ErrConfig)
+		return nil, fmt.Errorf("%w: applier, forwarder, listener and dial must be given", errConfig)
 	}
 	r := &Replica{cfg: cfg, applier: a, forward: f, fault: newFault(), queue: make(chan *pending, maxQueue), done: make(chan struct{})}
 	r.dial = dial
@@ -258,7 +258,7 @@ func (c Config) check() error {
 		seen[string(v.Dept)], seen[v.Addr] = true, true
 	}
 	if len(missing) > 0 {
-		return fmt.Errorf("%w: want %s", ErrConfig, strings.Join(missing, ", "))
+		return fmt.Errorf("%w: want %s", errConfig, strings.Join(missing, ", "))
 	}
 	return nil
 }

@@ -95,7 +95,7 @@ func Restore(dir string, p Place, manifest []byte) error {
 
 func putSnapshot(dir string, p Place, manifest []byte) error {
 	if !decodes(p.Voters) {
-		return fmt.Errorf("%w: the voters of a restored log", ErrConfig)
+		return fmt.Errorf("%w: the voters of a restored log", errConfig)
 	}
 	s, _, err := openSnapshots(dir, hclog.NewNullLogger(), &atomic.Uint64{}, &counters{}, newFault(), func(string) {})
 	if err != nil {

@@ -66,7 +66,7 @@ func (s *snapshots) manifest(id string) (b []byte, err error) {
 func readManifest(r io.Reader) ([]byte, error) {
 	b, err := io.ReadAll(io.LimitReader(r, maxManifest+1))
 	if err == nil && len(b) > maxManifest {
-		err = fmt.Errorf("%w: a manifest over %d bytes", ErrRPC, maxManifest)
+		err = fmt.Errorf("%w: a manifest over %d bytes", errRPC, maxManifest)
 	}
 	return b, err
 }
@@ -78,7 +78,7 @@ func (s *snapshots) Create(v raft.SnapshotVersion, index, term uint64, c raft.Co
 	}
 	to, err := s.FileSnapshotStore.Create(v, index, term, c, at, t)
 	if err != nil {
-		return nil, s.fault.set(fmt.Errorf("snapshot: %w: %w", ErrDisk, err))
+		return nil, s.fault.set(fmt.Errorf("snapshot: %w: %w", errDisk, err))
 	}
 	return &snapshotSink{to, s, index, term}, nil
 }
@@ -95,7 +95,7 @@ type snapshotSink struct {
 func (k *snapshotSink) Write(b []byte) (int, error) {
 	n, err := k.SnapshotSink.Write(b)
 	if err != nil {
-		err = k.store.fault.set(fmt.Errorf("snapshot: %w: %w", ErrDisk, err))
+		err = k.store.fault.set(fmt.Errorf("snapshot: %w: %w", errDisk, err))
 	}
 	return n, err
 }
@@ -104,7 +104,7 @@ func (k *snapshotSink) Write(b []byte) (int, error) {
 func (k *snapshotSink) Close() error {
 	k.store.crash("snapshot-before-close")
 	if err := k.SnapshotSink.Close(); err != nil {
-		return k.store.fault.set(fmt.Errorf("snapshot: %w: %w", ErrDisk, err))
+		return k.store.fault.set(fmt.Errorf("snapshot: %w: %w", errDisk, err))
 	}
 	k.store.crash("snapshot-after-close")
 	k.store.count.snapshots.Add(1)
@@ -181,7 +181,7 @@ func (r *Replica) arriving(dept exchange.Dept, rpc *raft.RPC) error {
 		return errBehind
 	}
 	if leader := r.Leader(); leader != dept {
-		return fmt.Errorf("%w: a snapshot from %s, who does not lead", ErrRPC, dept)
+		return fmt.Errorf("%w: a snapshot from %s, who does not lead", errRPC, dept)
 	}
 	rpc.Reader = bytes.NewReader(b)
 	ok, err := r.applier.Reached(b)

@@ -234,11 +234,11 @@ func TestLogGoesOnlyBehindASnapshot(t *testing.T) {
 			t.Errorf("entry %d: %v", index, err)
 		}
 	}
-	if err := g.DeleteRange(6, 6); !errors.Is(err, ErrCommitted) {
+	if err := g.DeleteRange(6, 6); !errors.Is(err, errCommitted) {
 		t.Errorf("behind it: %v", err)
 	}
 	g.fault = newFault()
-	if err := g.DeleteRange(6, 10); !errors.Is(err, ErrCommitted) {
+	if err := g.DeleteRange(6, 10); !errors.Is(err, errCommitted) {
 		t.Errorf("committed and not: %v", err)
 	}
 }
@@ -268,10 +268,10 @@ func TestSnapshotsArrive(t *testing.T) {
 		body string
 		want error
 	}{
-		"by somebody who does not lead": {other, string(manifest), ErrRPC},
+		"by somebody who does not lead": {other, string(manifest), errRPC},
 		"of what is not here":           {leader, string(manifest), errBehind},
 		"that is no manifest":           {leader, "abc", nil},
-		"that is too long":              {leader, strings.Repeat("a", maxManifest+2), ErrRPC},
+		"that is too long":              {leader, strings.Repeat("a", maxManifest+2), errRPC},
 	} {
 		rpc := raft.RPC{Reader: strings.NewReader(tc.body)}
 		if err := v.arriving(tc.from, &rpc); err == nil || tc.want != nil && !errors.Is(err, tc.want) {
@@ -312,10 +312,10 @@ func TestFailedSnapshotStopsTheNode(t *testing.T) {
 		_, err := s.Create(raft.SnapshotVersionMax, 7, 1, raft.Configuration{}, 1, nil)
 		return err
 	}
-	if err := create(); !errors.Is(err, ErrDisk) || !errors.Is(f.get(), ErrDisk) {
+	if err := create(); !errors.Is(err, errDisk) || !errors.Is(f.get(), errDisk) {
 		t.Errorf("%v, fault %v", err, f.get())
 	}
-	if err := create(); !errors.Is(err, ErrDisk) {
+	if err := create(); !errors.Is(err, errDisk) {
 		t.Errorf("after the fault: %v", err)
 	}
 	if got := g.kept.Load(); got != 0 {

@@ -181,7 +181,7 @@ func (s *stable) write(next votes) error {
 	}
 	b := binary.BigEndian.AppendUint32(body, crc32.Checksum(body, crc32.MakeTable(crc32.Castagnoli)))
 	if err := replaceFile(s.path, b, s.crash); err != nil {
-		return s.fault.set(fmt.Errorf("votes: %w: %w", ErrDisk, err))
+		return s.fault.set(fmt.Errorf("votes: %w: %w", errDisk, err))
 	}
 	s.now = next
 	return nil

@@ -16,8 +16,8 @@ import (
 	"xinqiao/exchange"
 )
 
-// ErrRPC: a raft message that this node does not take.
-var ErrRPC = errors.New("raft message refused")
+// errRPC: a raft message that this node does not take.
+var errRPC = errors.New("raft message refused")
 
 const (
 	rpcTimeout      = 10 * time.Second
@@ -228,7 +228,7 @@ func (n *network) relay(dept exchange.Dept, p *inbound) {
 				rpc.Respond(nil, err)
 				continue
 			}
-			n.cfg.Mute.heard(rpc.Command)
+			n.cfg.Mute.received(rpc.Command)
 			if _, ok := rpc.Command.(*raft.AppendEntriesRequest); ok {
 				n.cfg.Outages.leaderKnown(dept)
 			}
@@ -276,42 +276,42 @@ func (n *network) checkElection(from exchange.Dept, command any) error {
 func acceptable(dept exchange.Dept, command any) error {
 	h, ok := command.(raft.WithRPCHeader)
 	if !ok {
-		return fmt.Errorf("%w: unknown kind", ErrRPC)
+		return fmt.Errorf("%w: unknown kind", errRPC)
 	}
 	if departmentOf(exchange.Dept(h.GetRPCHeader().ID)) != dept {
-		return fmt.Errorf("%w: sent in another department's name", ErrRPC)
+		return fmt.Errorf("%w: sent in another department's name", errRPC)
 	}
 	switch c := command.(type) {
 	case *raft.AppendEntriesRequest:
 		return acceptableEntries(c)
 	case *raft.InstallSnapshotRequest:
 		if c.SnapshotVersion != raft.SnapshotVersionMax || c.Size > maxManifest || !decodes(c.Configuration) {
-			return fmt.Errorf("%w: a snapshot that is not this program's", ErrRPC)
+			return fmt.Errorf("%w: a snapshot that is not this program's", errRPC)
 		}
 		return nil
 	case *raft.RequestVoteRequest, *raft.RequestPreVoteRequest, *raft.TimeoutNowRequest:
 		return nil
 	}
-	return fmt.Errorf("%w: unknown kind", ErrRPC)
+	return fmt.Errorf("%w: unknown kind", errRPC)
 }
 
 func acceptableEntries(c *raft.AppendEntriesRequest) error {
 	for i, l := range c.Entries {
 		if l == nil || l.Index != c.PrevLogEntry+1+uint64(i) || l.Term > c.Term {
-			return fmt.Errorf("%w: entries do not follow each other", ErrRPC)
+			return fmt.Errorf("%w: entries do not follow each other", errRPC)
 		}
 		switch l.Type {
 		case raft.LogNoop, raft.LogBarrier:
 		case raft.LogCommand:
 			if proposer(l) == "" {
-				return fmt.Errorf("%w: a command was damaged on its way", ErrRPC)
+				return fmt.Errorf("%w: a command was damaged on its way", errRPC)
 			}
 		case raft.LogConfiguration:
 			if !decodes(l.Data) {
-				return fmt.Errorf("%w: a configuration is malformed", ErrRPC)
+				return fmt.Errorf("%w: a configuration is malformed", errRPC)
 			}
 		default:
-			return fmt.Errorf("%w: unknown entry type %d", ErrRPC, l.Type)
+			return fmt.Errorf("%w: unknown entry type %d", errRPC, l.Type)
 		}
 	}
 	return nil
@@ -355,7 +355,7 @@ func (s *stream) Addr() net.Addr { return address(s.addr) }
 // Dial implements raft.StreamLayer.
 func (s *stream) Dial(addr raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	if s.dial == nil {
-		return nil, fmt.Errorf("%w: not a dialling transport", ErrRPC)
+		return nil, fmt.Errorf("%w: not a dialling transport", errRPC)
 	}
 	return s.dial(string(addr), timeout)
 }

@@ -178,7 +178,7 @@ func TestGuardStopsAWriteInAForeignTerm(t *testing.T) {
 		if wrote {
 			t.Fatal("the guard let it through")
 		}
-		if errors.Is(g.fault.get(), ErrNotElected) {
+		if errors.Is(g.fault.get(), errNotElected) {
 			return
 		}
 	}

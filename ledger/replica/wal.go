@@ -103,7 +103,7 @@ func checkLogMeta(path string) error {
 // CommitState implements types.MetaStore. A failure stops the replica; see logSegments.Create.
 func (m *logMeta) CommitState(state types.PersistentState) error {
 	if err := m.BoltMetaDB.CommitState(state); err != nil {
-		return m.fault.set(fmt.Errorf("raft log: %w: %w", ErrDisk, logError(m.path, err)))
+		return m.fault.set(fmt.Errorf("raft log: %w: %w", errDisk, logError(m.path, err)))
 	}
 	return nil
 }
@@ -131,7 +131,7 @@ func (s logSegments) named(info types.SegmentInfo, err error) error {
 func (s logSegments) Create(info types.SegmentInfo) (types.SegmentWriter, error) {
 	w, err := s.SegmentFiler.Create(info)
 	if err != nil {
-		return nil, s.fault.set(fmt.Errorf("raft log: %w: %w", ErrDisk, s.named(info, err)))
+		return nil, s.fault.set(fmt.Errorf("raft log: %w: %w", errDisk, s.named(info, err)))
 	}
 	return w, nil
 }

@@ -117,7 +117,7 @@ func TestUnwritableTermStopsTheReplica(t *testing.T) {
 		t.Fatal(err)
 	}
 	votes := raftVotes{g.votes}
-	if err := votes.SetUint64([]byte(keyTerm), 4); err != nil || !errors.Is(g.fault.get(), ErrDisk) {
+	if err := votes.SetUint64([]byte(keyTerm), 4); err != nil || !errors.Is(g.fault.get(), errDisk) {
 		t.Errorf("got %v and the fault %v", err, g.fault.get())
 	}
 	if votes.Set([]byte(keyVoteFor), []byte("bb:1")) == nil || g.StoreLog(command(1, 4, "bb")) == nil {

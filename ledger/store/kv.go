@@ -119,8 +119,8 @@ var kinds = []string{KindOutbox, KindBody, KindRequest, KindAnswer, KindAuthorit
 
 // Limits of a record, in bytes.
 const (
-	MaxKey   = 1024
-	MaxValue = 8 << 20
+	maxKey   = 1024
+	maxValue = 8 << 20
 )
 
 // A Record is one change of one key: its new value, or its deletion.
@@ -197,10 +197,10 @@ func (r Record) check() error {
 	switch {
 	case !slices.Contains(kinds, r.Kind):
 		return fmt.Errorf("%w: unknown kind %q", ErrRecord, r.Kind)
-	case len(r.Key) == 0 || len(r.Key) > MaxKey:
-		return fmt.Errorf("%w: %s: key of %d bytes: want 1 to %d", ErrRecord, r.Kind, len(r.Key), MaxKey)
-	case len(r.Value) > MaxValue:
-		return fmt.Errorf("%w: %s: value of %d bytes is over the limit of %d", ErrRecord, r.Kind, len(r.Value), MaxValue)
+	case len(r.Key) == 0 || len(r.Key) > maxKey:
+		return fmt.Errorf("%w: %s: key of %d bytes: want 1 to %d", ErrRecord, r.Kind, len(r.Key), maxKey)
+	case len(r.Value) > maxValue:
+		return fmt.Errorf("%w: %s: value of %d bytes is over the limit of %d", ErrRecord, r.Kind, len(r.Value), maxValue)
 	case r.Delete && len(r.Value) > 0:
 		return fmt.Errorf("%w: %s: a deletion with a value", ErrRecord, r.Kind)
 	}

@@ -59,7 +59,7 @@ func (s *Store) Position() (ledger.Position, error) {
 }
 
 // Flush writes everything in one durable transaction. A Flush that does not
-// continue what is stored is ErrOrder and writes nothing: a gap or a rewritten leaf
+// continue what is stored is errOrder and writes nothing: a gap or a rewritten leaf
 // must never reach the disk.
 func (s *Store) Flush(f ledger.Flush) error {
 	frames := make(map[gm.Digest][]byte, len(f.Frames))
@@ -77,9 +77,9 @@ func (s *Store) Flush(f ledger.Flush) error {
 			case err != nil:
 				return err
 			case f.First != at.Leaves || f.Position.Leaves != f.First+uint64(len(f.Leaves)):
-				return fmt.Errorf("flush of leaves %d to %d with %d stored: %w", f.First, f.Position.Leaves, at.Leaves, ErrOrder)
+				return fmt.Errorf("flush of leaves %d to %d with %d stored: %w", f.First, f.Position.Leaves, at.Leaves, errOrder)
 			case f.Applied < at.Applied || f.Time < at.Time || f.Witnessed < at.Witnessed:
-				return fmt.Errorf("flush at position %d after %d: %w", f.Applied, at.Applied, ErrOrder)
+				return fmt.Errorf("flush at position %d after %d: %w", f.Applied, at.Applied, errOrder)
 			}
 			return nil
 		},
@@ -312,7 +312,7 @@ func (s *Store) LastCheckpoints() (map[string][]byte, error) {
 }
 
 // PutCosigned records that this node is about to cosign. A smaller tree than
-// was recorded, or another root at the same size, is ErrOrder: this node would
+// was recorded, or another root at the same size, is errOrder: this node would
 // be convicted of two histories.
 func (s *Store) PutCosigned(size uint64, root gm.Digest) error {
 	value := append(be64(size), root[:]...)
@@ -323,7 +323,7 @@ func (s *Store) PutCosigned(size uint64, root gm.Digest) error {
 				return err
 			}
 			if size < have || size == have && was != nil && gm.Digest(was) != root {
-				return fmt.Errorf("cosign size %d after %d: %w", size, have, ErrOrder)
+				return fmt.Errorf("cosign size %d after %d: %w", size, have, errOrder)
 			}
 			return nil
 		},

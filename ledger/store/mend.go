@@ -37,8 +37,8 @@ func (s *Store) Damaged(ctx context.Context) (list []Damage, err error) {
 // size on, with the records of their frames. Whoever asks believes none of it.
 type Fetch func(ctx context.Context, from, size uint64) (ledger.Stretch, error)
 
-// Mended is what was fetched for a shard, and which files of archives were passed over.
-type Mended struct {
+// Repaired is what was fetched for a shard, and which files of archives were passed over.
+type Repaired struct {
 	Leaves, Frames int
 	Wrong          []error
 }
@@ -49,12 +49,12 @@ type Mended struct {
 // The new file takes the old one's place only when its leaves lead to the root that was
 // recorded when the shard was sealed; otherwise the error is ErrCorrupt, and another
 // node may have the right ones.
-func (s *Store) Mend(ctx context.Context, number uint64, fresh bool, fetch Fetch) (Mended, error) {
+func (s *Store) Mend(ctx context.Context, number uint64, fresh bool, fetch Fetch) (Repaired, error) {
 	s.sealing.Lock()
 	defer s.sealing.Unlock()
 	all := s.sealed()
 	if number >= uint64(len(all)) {
-		return Mended{}, fmt.Errorf("%w: there is no shard %d", ErrRecord, number)
+		return Repaired{}, fmt.Errorf("%w: there is no shard %d", ErrRecord, number)
 	}
 	old := all[number]
 	m := &mender{ctx: ctx, old: old, fresh: fresh, fetch: fetch, ahead: map[uint64][]byte{}, frames: map[gm.Digest][]byte{}, at: map[gm.Digest]uint64{}}
@@ -63,7 +63,7 @@ func (s *Store) Mend(ctx context.Context, number uint64, fresh bool, fetch Fetch
 		defer whole.close()
 		m.old, m.fresh = whole, false
 	} else if ctx.Err() != nil {
-		return m.Mended, ctx.Err()
+		return m.Repaired, ctx.Err()
 	}
 	sh, err := s.writeShard(ctx, shardSource{number: number, width: old.leaves, leaves: m.each, frame: m.frame}, func(h shardHead) error { return sameRoot(h, old) })
 	if err != nil {
@@ -71,15 +71,15 @@ func (s *Store) Mend(ctx context.Context, number uint64, fresh bool, fetch Fetch
 		if len(m.Wrong) > 0 {
 			err = fmt.Errorf("%w; no archive could be used: %v", err, errors.Join(m.Wrong...))
 		}
-		return m.Mended, err
+		return m.Repaired, err
 	}
 	s.replace(sh)
-	return m.Mended, nil
+	return m.Repaired, nil
 }
 
 // mender gives the leaves and frames of a shard, wherever they are.
 type mender struct {
-	Mended
+	Repaired
 	ctx   context.Context
 	old   *shard // or an archive's copy
 	fresh bool

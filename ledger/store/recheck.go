@@ -72,7 +72,7 @@ func (s *Store) recheck() (err error) {
 	} else if err = check(c.crashed, c.crashPages); err == nil {
 		c.release()
 		err = s.reclaim(unused)
-	} else if !errors.Is(err, ErrClosed) {
+	} else if !errors.Is(err, errClosed) {
 		err = s.poison(err)
 	}
 	if err == nil {
@@ -125,7 +125,7 @@ func (r untilClosed) ReadAt(b []byte, offset int64) (int, error) {
 		r.s.yield(r.s.run)
 	}
 	if r.s.run.Err() != nil {
-		return 0, ErrClosed
+		return 0, errClosed
 	}
 	return r.s.file.ReadAt(b, offset)
 }

@@ -49,7 +49,7 @@ func Read(path, bucket string, back bool, w io.Writer) error {
 			if bucket != "" {
 				return dump(tx, bucket, back, w)
 			}
-			return lookAt(tx)
+			return inspect(tx)
 		})
 	})
 	if err = errors.Join(err, db.Close()); err != nil || bucket != "" {
@@ -72,8 +72,8 @@ func harm(err error) error {
 	return fmt.Errorf("%w: %w", ErrCorrupt, err)
 }
 
-// lookAt reads all records and counts those whose number is known.
-func lookAt(tx *bbolt.Tx) error {
+// inspect reads all records and counts those whose number is known.
+func inspect(tx *bbolt.Tx) error {
 	if in(tx, bucketMeta) == nil {
 		return fmt.Errorf("%w: bucket %s", ErrCorrupt, bucketMeta)
 	}
@@ -280,7 +280,7 @@ func (d *dumped) next() (r Record, ok bool) {
 		if gone {
 			v = 0
 		}
-		if k > MaxKey || v > MaxValue {
+		if k > maxKey || v > maxValue {
 			d.err = fmt.Errorf("%w: a record of %d and %d bytes", ErrCorrupt, k, v)
 			return r, false
 		}

@@ -58,16 +58,16 @@ var (
 	ErrPoisoned = errors.New("the store failed and must be opened again")
 	// ErrCorrupt: a record on disk is not what was written.
 	ErrCorrupt = errors.New("a stored record is damaged")
-	// ErrClosed: the store was closed.
-	ErrClosed = errors.New("the store is closed")
+	// errClosed: the store was closed.
+	errClosed = errors.New("the store is closed")
 	// ErrLocked: another process has the file open.
 	ErrLocked = errors.New("another process holds the store: does its node run already?")
 	// ErrFormat: the file is not a store of this version and origin.
 	ErrFormat = errors.New("not this ledger's store")
 	// ErrUnused: a file that was opened read-only has never been written to.
 	ErrUnused = errors.New("the store is empty")
-	// ErrOrder: the write would contradict what is stored; nothing was written.
-	ErrOrder = errors.New("out of order with what is stored")
+	// errOrder: the write would contradict what is stored; nothing was written.
+	errOrder = errors.New("out of order with what is stored")
 	// ErrRecord: a kind, key or value is outside its limits; nothing was written.
 	ErrRecord = errors.New("not a record that can be stored")
 )
@@ -143,7 +143,7 @@ type Store struct {
 	// mu protects what follows; it is held for no I/O.
 	mu       sync.Mutex
 	queue    []*write
-	failed   error // ErrClosed or wrapping ErrPoisoned once set
+	failed   error // errClosed or wrapping ErrPoisoned once set
 	position ledger.Position
 	commits  uint64
 	writes   uint64
@@ -321,7 +321,7 @@ func identify(meta *bbolt.Bucket, origin string) error {
 	return nil
 }
 
-// Close waits for writers, then closes the files. Later calls return ErrClosed.
+// Close waits for writers, then closes the files. Later calls return errClosed.
 func (s *Store) Close() error {
 	s.mu.Lock()
 	s.stop() // under mu, so that nobody begins behind it
@@ -333,12 +333,12 @@ func (s *Store) Close() error {
 	s.turn.Lock()
 	defer s.turn.Unlock()
 	s.mu.Lock()
-	if errors.Is(s.failed, ErrClosed) {
+	if errors.Is(s.failed, errClosed) {
 		s.mu.Unlock()
 		return nil
 	}
 	sound := s.failed == nil
-	s.failed = ErrClosed
+	s.failed = errClosed
 	s.mu.Unlock()
 	err := errors.Join(s.closeDatabase(sound), s.archive.Close())
 	for _, sh := range s.sealed() {
@@ -498,7 +498,7 @@ func (s *Store) view(fn func(*bbolt.Tx) error) error {
 	}
 	err := guard(func() error { return s.db.View(fn) })
 	if errors.Is(err, bolterrors.ErrDatabaseNotOpen) {
-		return ErrClosed
+		return errClosed
 	}
 	if errors.Is(err, ErrCorrupt) {
 		return s.poison(err)

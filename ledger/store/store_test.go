@@ -153,7 +153,7 @@ func TestFlushMustContinue(t *testing.T) {
 		"a position that goes back": back, "a time that goes back": past, "a witnessed time that goes back": unseen,
 		"leaves that are not there": short,
 	} {
-		if err := s.Flush(f); !errors.Is(err, ErrOrder) {
+		if err := s.Flush(f); !errors.Is(err, errOrder) {
 			t.Errorf("%s: %v, want ErrOrder", name, err)
 		}
 	}
@@ -185,7 +185,7 @@ func TestMarks(t *testing.T) {
 		}
 	}
 	for _, err := range []error{s.PutCosigned(6, root), s.PutCosigned(7, gm.Digest{3})} {
-		if !errors.Is(err, ErrOrder) {
+		if !errors.Is(err, errOrder) {
 			t.Errorf("a second history: %v, want ErrOrder", err)
 		}
 	}
@@ -274,8 +274,8 @@ func TestLimitsOfRecords(t *testing.T) {
 	for name, r := range map[string]Record{
 		"unknown kind":  {Kind: "secrets", Key: []byte("k")},
 		"no key":        {Kind: KindBody},
-		"long key":      {Kind: KindBody, Key: make([]byte, MaxKey+1)},
-		"large value":   {Kind: KindBody, Key: []byte("k"), Value: make([]byte, MaxValue+1)},
+		"long key":      {Kind: KindBody, Key: make([]byte, maxKey+1)},
+		"large value":   {Kind: KindBody, Key: []byte("k"), Value: make([]byte, maxValue+1)},
 		"value deleted": {Kind: KindBody, Key: []byte("k"), Value: []byte("v"), Delete: true},
 	} {
 		if err := s.Update([]Record{{Kind: KindAck, Key: []byte("whole"), Value: nil}, r}); !errors.Is(err, ErrRecord) {
@@ -483,7 +483,7 @@ func TestClosed(t *testing.T) {
 	}
 	watching.Wait()
 	for name, err := range everything(t, s) {
-		if !errors.Is(err, ErrClosed) {
+		if !errors.Is(err, errClosed) {
 			t.Errorf("%s after Close: %v, want ErrClosed", name, err)
 		}
 	}

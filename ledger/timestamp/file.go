@@ -15,7 +15,7 @@ import (
 // The limits of a stamp file.
 const (
 	MaxFileSize = 4 << 20 // bytes
-	MaxStamps   = 256
+	maxStamps   = 256
 
 	maxProof = 65 // hashes, for any tree whose size has 64 bits
 )
@@ -91,8 +91,8 @@ func parse(data []byte) (*File, error) {
 	if in.Format != format {
 		return nil, fmt.Errorf("its format is %.40q, and this version reads %q", in.Format, format)
 	}
-	if len(in.Stamps) == 0 || len(in.Stamps) > MaxStamps {
-		return nil, fmt.Errorf("it has %d stamps, want 1 to %d", len(in.Stamps), MaxStamps)
+	if len(in.Stamps) == 0 || len(in.Stamps) > maxStamps {
+		return nil, fmt.Errorf("it has %d stamps, want 1 to %d", len(in.Stamps), maxStamps)
 	}
 	head, err := checkpoint.ParseBody([]byte(in.Checkpoint))
 	if err != nil {

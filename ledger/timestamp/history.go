@@ -118,7 +118,7 @@ func (h History) renewed(number uint64) ([]Stamp, error) {
 	}
 	var stamps []Stamp
 	var proof []gm.Digest
-	for len(stamps) < MaxStamps {
+	for len(stamps) < maxStamps {
 		current, statement, err := h.stamp(number)
 		if err != nil {
 			return nil, err
@@ -142,7 +142,7 @@ func (h History) renewed(number uint64) ([]Stamp, error) {
 		}
 		number = tooLate - 1
 	}
-	return nil, fmt.Errorf("the stamp needs more than %d renewals", MaxStamps-1)
+	return nil, fmt.Errorf("the stamp needs more than %d renewals", maxStamps-1)
 }
 
 // search returns the first number from start on whose stamp matches, or Count. All stamps after a match must match.

@@ -37,8 +37,8 @@ const (
 	zipEndSize     = 22
 )
 
-// ErrTooLarge reports files that no evidence file can hold.
-var ErrTooLarge = errors.New("the evidence file would exceed the limit of 4 GiB")
+// errTooLarge reports files that no evidence file can hold.
+var errTooLarge = errors.New("the evidence file would exceed the limit of 4 GiB")
 
 // member is a file of an archive, whose content is asked for when its turn comes.
 type member struct {
@@ -113,7 +113,7 @@ func writeZip(w io.Writer, members []member) error {
 		whole += uint64(len(m.local())+len(m.name)+zipCentralSize) + uint64(m.size)
 	}
 	if whole > math.MaxUint32 {
-		return ErrTooLarge
+		return errTooLarge
 	}
 	var central []byte
 	offset := uint32(0)

@@ -49,7 +49,7 @@ func (v *verifier) chains() (list []*Chain, err error) {
 	return list, nil
 }
 
-func (c *Chain) line(w words) line {
+func (c *Chain) line(w labels) line {
 	label := string(c.Holder) + " " + c.Month
 	if c.Denied {
 		label += " (" + w.term("denied") + ")"

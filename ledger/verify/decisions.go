@@ -14,10 +14,10 @@ import (
 	"xinqiao/ledger/parts"
 )
 
-// Judge makes a decision once more. It returns a *Failure when the rules of then do not
+// Evaluator makes a decision once more. It returns a *Failure when the rules of then do not
 // give what was recorded, and otherwise why it cannot tell, or "" when they do. This
 // package knows no rules: whoever runs it brings the judge.
-type Judge func(Past) (Gap, error)
+type Evaluator func(Past) (Gap, error)
 
 // Past is an access with everything that its decision rested on, all of it proven.
 type Past struct {
@@ -77,7 +77,7 @@ func (v *verifier) checkFacts() error {
 			}
 			past.Facts = append(past.Facts, fact)
 		}
-		if err := v.checkGrounds(d, past); err != nil {
+		if err := v.checkDependencies(d, past); err != nil {
 			return err
 		}
 		v.pasts[d.Entry] = past
@@ -116,14 +116,14 @@ func (v *verifier) proveLeaf(index uint64) (ledger.Recorded, error) {
 	return ledger.Recorded{Index: index, Leaf: leaf, Entry: entry}, err
 }
 
-// checkGrounds holds the facts to be those that the decision names: all of them, and no
+// checkDependencies holds the facts to be those that the decision names: all of them, and no
 // others.
-func (v *verifier) checkGrounds(d Decision, p Past) error {
+func (v *verifier) checkDependencies(d Decision, p Past) error {
 	name := leafFile(d.Entry)
 	if p.Leaf.Result != ledger.Committed {
 		return fail(ReasonBasis, name, "decision inputs are listed for an entry that took no effect")
 	}
-	needed, err := grounds(p.Entry.Access, p.Body, d.Entry, p.Facts)
+	needed, err := dependencies(p.Entry.Access, p.Body, d.Entry, p.Facts)
 	if err != nil {
 		return fail(ReasonBasis, name, "%w", err)
 	}
@@ -135,10 +135,10 @@ func (v *verifier) checkGrounds(d Decision, p Past) error {
 
 var errMissing = errors.New("a decision input is missing or invalid")
 
-// grounds returns the indices of those of the leaves that show what an access at index
+// dependencies returns the indices of those of the leaves that show what an access at index
 // rested on, in order.
-func grounds(a *ledger.Access, b ledger.Body, at uint64, leaves []ledger.Recorded) ([]uint64, error) {
-	named, err := a.Grounds(b)
+func dependencies(a *ledger.Access, b ledger.Body, at uint64, leaves []ledger.Recorded) ([]uint64, error) {
+	named, err := a.Dependencies(b)
 	if err != nil {
 		return nil, err
 	}
@@ -210,14 +210,14 @@ func (v *verifier) signedBy(dept exchange.Dept, der []byte, at time.Time, domain
 	return v.signed(ReasonRequest, "", key, domain, body, sig)
 }
 
-// judgeAll has each decision made once more for which the file has the facts, and says of
+// reevaluateAll has each decision made once more for which the file has the facts, and says of
 // the others why not.
-func (v *verifier) judgeAll() error {
-	if v.Judge == nil {
+func (v *verifier) reevaluateAll() error {
+	if v.Evaluator == nil {
 		return nil
 	}
 	if v.stretch != nil {
-		return v.judgedRange()
+		return v.summariseDecisions()
 	}
 	var before []ledger.Recorded
 	for i := range v.evidence.Entries {
@@ -240,7 +240,7 @@ func (v *verifier) judgeAll() error {
 		case there:
 			past.Before = before
 			var err error
-			if gap, err = v.Judge(past); err != nil {
+			if gap, err = v.Evaluator(past); err != nil {
 				if why, ok := errors.AsType[*Failure](err); ok {
 					why.File = cmp.Or(why.File, leafFile(f.Index))
 				}

@@ -15,9 +15,9 @@ func (p phrase) in(lang string) string {
 	return p.zh
 }
 
-// displayWords returns the labels for the terminal. They override those of the signed report, which cannot change.
-func displayWords(lang string) words {
-	w := wordsOf(lang)
+// displayLabels returns the labels for the terminal. They override those of the signed report, which cannot change.
+func displayLabels(lang string) labels {
+	w := labelsOf(lang)
 	if lang != "en" {
 		w.head, w.decision, w.judged, w.unjudged = "检查点", "判定复核", "已重新判定，结果一致", "未重新判定"
 		w.of = "提供部门"
@@ -60,7 +60,7 @@ func (r Report) Text(lang string) string {
 	} else if r.Proven {
 		return r.Partial.Text(lang) + proven + r.summary().in(lang) + "\n" + r.Evidence.Text(lang)
 	}
-	w := displayWords(lang)
+	w := displayLabels(lang)
 	s := fmt.Sprintf("%s: %s\n  %s\n", phrase{"未通过核验", "NOT PROVEN"}.in(lang), r.Reason, r.Reason.meaning().in(lang))
 	if r.File != "" {
 		s += phrase{"  文件: ", "  file: "}.in(lang) + visible(r.File) + "\n"
@@ -110,7 +110,7 @@ func (d Evidence) entryCount() uint64 {
 
 // Text returns what a fork file proves, in Chinese ("zh") or English ("en").
 func (f ForkFinding) Text(lang string) string {
-	w := displayWords(lang)
+	w := displayLabels(lang)
 	title := phrase{"台账出现分叉。同时签署两个冲突检查点的部门", "the ledger forked. Both conflicting checkpoints were signed by"}
 	s := fmt.Sprintf("%s: %s\n  %s: %s\n", title.in(lang), join(f.Convicted), w.ledger, f.Origin)
 	for _, h := range []SignedHead{f.First, f.Second} {
@@ -149,7 +149,7 @@ func (r Reason) meaning() phrase {
 		ReasonBasis:          {"判定依据缺失或不符。", "The inputs of a decision are missing or wrong."},
 		ReasonRules:          {"判定所用的规则无法读取或签名不全。", "The rules of a decision are unreadable or not fully signed."},
 		ReasonDecision:       {"重新判定的结果与记录不符。", "Re-evaluation does not give the recorded decision."},
-		ReasonJudges:         {"两个判定程序结论不一致。", "The two policy evaluators disagree."},
+		ReasonEvaluators:     {"两个判定程序结论不一致。", "The two policy evaluators disagree."},
 		ReasonList:           {"查询记录的声明无效或缺少条目。", "The access list has an invalid statement or lacks an entry."},
 		ReasonIncomplete:     {"有部门未出具声明或遗漏了查询。", "A department gave no statement or omitted an access."},
 		ReasonReport:         {"随附的报告与条目不符。", "The enclosed report does not match the entries."},

@@ -57,7 +57,7 @@ const (
 	ReasonBasis          Reason = "basis"              // facts are not those on which a decision says that it rests
 	ReasonRules          Reason = "rules"              // rules that a decision rests on do not count: not signed by two administrators, or unreadable
 	ReasonDecision       Reason = "decision"           // the rules of then do not give the decision that was recorded
-	ReasonJudges         Reason = "judge-split"        // the two judges disagree about a decision
+	ReasonEvaluators     Reason = "judge-split"        // the two judges disagree about a decision
 	ReasonList           Reason = "list"               // a statement is invalid, or a listed entry is missing
 	ReasonIncomplete     Reason = "list-incomplete"    // a member is silent, or omits an access
 	ReasonReport         Reason = "report"             // the readable report does not say what the files say

@@ -146,8 +146,8 @@ func (v *verifier) checkLast(endOf func(exchange.Dept, gm.Digest) (end uint64, e
 // nothing of which the time is far from its own.
 func tooEarly(signed, leaf time.Time) bool { return signed.Before(leaf.Add(-ledger.ClockBound)) }
 
-// standing says what became of a certificate in a range, where no entry about it can be missing.
-type standing struct {
+// certStatus says what became of a certificate in a range, where no entry about it can be missing.
+type certStatus struct {
 	listed bool // by an entry of the range
 	out    bool // the last entry about its department's certificates does not list it
 	end    uint64
@@ -169,9 +169,9 @@ func (w *walk) stand(now certifies) {
 		print := gm.Digest(b)
 		switch s := w.standing[print]; {
 		case now.prints[print]:
-			w.standing[print] = standing{listed: true}
+			w.standing[print] = certStatus{listed: true}
 		case !s.out:
-			w.standing[print] = standing{listed: s.listed, out: true, end: now.from}
+			w.standing[print] = certStatus{listed: s.listed, out: true, end: now.from}
 		}
 	}
 }

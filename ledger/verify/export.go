@@ -132,14 +132,14 @@ func (s *Selection) ToHead(size uint64, note string,
 	return nil
 }
 
-// ErrSelection reports a selection of which no evidence file can be made.
-var ErrSelection = errors.New("cannot export this selection as evidence")
+// errSelection reports a selection of which no evidence file can be made.
+var errSelection = errors.New("cannot export this selection as evidence")
 
 // Export makes an evidence file, signed with the exporter's key behind s. It
 // leaves out cosignatures that do not verify with the certificates given.
 func Export(e gm.Engine, s ledger.Signer, sel Selection) ([]byte, error) {
 	if len(sel.Proofs) == 0 {
-		return nil, fmt.Errorf("%w: no entries are selected", ErrSelection)
+		return nil, fmt.Errorf("%w: no entries are selected", errSelection)
 	}
 	x := &export{engine: e, sel: sel, files: map[string][]byte{}, certs: map[string]CertificateFile{}}
 	newest, err := newestOf(sel)
@@ -147,15 +147,15 @@ func Export(e gm.Engine, s ledger.Signer, sel Selection) ([]byte, error) {
 		return nil, err
 	}
 	if err := x.addHead([]byte(sel.Proofs[0].Checkpoint), newest); err != nil {
-		return nil, fmt.Errorf("%w: checkpoint: %w", ErrSelection, err)
+		return nil, fmt.Errorf("%w: checkpoint: %w", errSelection, err)
 	}
 	for _, p := range sel.Proofs {
 		if err := x.addEntry(p); err != nil {
-			return nil, fmt.Errorf("%w: entry %d: %w", ErrSelection, p.Index, err)
+			return nil, fmt.Errorf("%w: entry %d: %w", errSelection, p.Index, err)
 		}
 	}
 	if err := errors.Join(x.addFacts(), x.addList(sel.List)); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrSelection, err)
+		return nil, fmt.Errorf("%w: %w", errSelection, err)
 	}
 	m := Manifest{Decisions: x.decisions, Files: map[string]string{}}
 	for _, p := range sel.Proofs {
@@ -184,7 +184,7 @@ func newestOf(sel Selection) (newest time.Time, err error) {
 	for _, p := range slices.Concat(sel.Proofs, sel.Facts) {
 		leaf, _, err := ledger.DecodeLeaf(p.Leaf)
 		if err != nil {
-			return newest, fmt.Errorf("%w: entry %d: %w", ErrSelection, p.Index, err)
+			return newest, fmt.Errorf("%w: entry %d: %w", errSelection, p.Index, err)
 		}
 		if leaf.At().After(newest) {
 			newest = leaf.At()
@@ -291,7 +291,7 @@ func (x *export) addFacts() error {
 		if err != nil {
 			continue
 		}
-		needed, err := grounds(entry.Access, body, index, facts)
+		needed, err := dependencies(entry.Access, body, index, facts)
 		if err != nil {
 			continue
 		}
@@ -316,7 +316,7 @@ func (x *export) take(c Certificate) {
 
 // sign completes the manifest, writes the report, and puts both into the file.
 func (x *export) sign(by ledger.Signer, m Manifest, stretch *Stretch) error {
-	m.Format, m.Origin, m.Exporter, m.Created = FormatEvidence, x.head.Origin, x.sel.Exporter, x.sel.Created.UTC().Truncate(time.Second)
+	m.Format, m.Origin, m.Exporter, m.Created = formatEvidence, x.head.Origin, x.sel.Exporter, x.sel.Created.UTC().Truncate(time.Second)
 	m.Partial = x.sel.Partial
 	m.Partial.UnsearchedBefore = m.Partial.UnsearchedBefore.UTC().Truncate(time.Second)
 	for _, c := range x.sel.Certificates {
@@ -326,14 +326,14 @@ func (x *export) sign(by ledger.Signer, m Manifest, stretch *Stretch) error {
 		}
 	}
 	if m.Certificate == "" {
-		return fmt.Errorf("%w: the exporter's certificate is missing", ErrSelection)
+		return fmt.Errorf("%w: the exporter's certificate is missing", errSelection)
 	}
 	for _, fingerprint := range slices.Sorted(maps.Keys(x.certs)) {
 		m.Certificates = append(m.Certificates, x.certs[fingerprint])
 	}
 	readable, err := describe(x.files, m, x.head, stretch)
 	if err != nil {
-		return fmt.Errorf("%w: %w", ErrSelection, err)
+		return fmt.Errorf("%w: %w", errSelection, err)
 	}
 	x.files[fileReportText], x.files[fileReportHTML] = readable.text(), readable.html()
 	for name, b := range x.files {
@@ -341,7 +341,7 @@ func (x *export) sign(by ledger.Signer, m Manifest, stretch *Stretch) error {
 	}
 	raw, err := indentJSON(m)
 	if err == nil && len(raw) > maxJSON {
-		err = fmt.Errorf("%w: too many entries for one file", ErrSelection)
+		err = fmt.Errorf("%w: too many entries for one file", errSelection)
 	}
 	if err != nil {
 		return err

@@ -38,8 +38,8 @@ type RangeSelection struct {
 	Fact  func(index uint64) (exchange.LedgerProof, error)
 }
 
-// ErrChanged reports a range that was another when it was read again: a detail was erased, say.
-var ErrChanged = errors.New("the data changed during the export: try again")
+// errChanged reports a range that was another when it was read again: a detail was erased, say.
+var errChanged = errors.New("the data changed during the export: try again")
 
 // ExportRange writes an evidence file of a range, signed with the exporter's key behind s, and
 // returns how many details are in it. It holds one frame's leaves at a time.
@@ -55,7 +55,7 @@ func ExportRange(to io.Writer, e gm.Engine, s ledger.Signer, sel RangeSelection)
 		return 0, err
 	}
 	if err := x.addHead(sel.Note, stretch.To); err != nil {
-		return 0, fmt.Errorf("%w: checkpoint: %w", ErrSelection, err)
+		return 0, fmt.Errorf("%w: checkpoint: %w", errSelection, err)
 	}
 	proof := rangeProof{First: sel.First, Next: sel.Next, Size: x.head.Size, Edge: hexadecimal(sel.Edge), Path: hexadecimal(sel.Path)}
 	if x.files[fileRangeProof], err = indentJSON(proof); err != nil {
@@ -89,7 +89,7 @@ func (x *export) measure(f *member, m Manifest, write func(io.Writer) error) err
 		return err
 	}
 	if counted.size > math.MaxUint32 {
-		return ErrTooLarge
+		return errTooLarge
 	}
 	f.size, f.crc, m.Files[f.name] = uint32(counted.size), counted.crc.Sum32(), hex.EncodeToString(counted.sum.Sum(nil))
 	return nil
@@ -101,7 +101,7 @@ func same(e gm.Engine, digest string, write func(io.Writer) error) func(io.Write
 		again := measured{to: w, crc: crc32.NewIEEE(), sum: e.NewHash()}
 		err := write(&again)
 		if err == nil && hex.EncodeToString(again.sum.Sum(nil)) != digest {
-			err = ErrChanged
+			err = errChanged
 		}
 		return err
 	}
@@ -125,7 +125,7 @@ func (x *export) writeFacts(sel RangeSelection, facts []uint64, w io.Writer) err
 			f.Path = append(f.Path, gm.Digest(h))
 		}
 		if err := x.takeSigner(p.Frame); err != nil {
-			return fmt.Errorf("%w: entry %d: %w", ErrSelection, index, err)
+			return fmt.Errorf("%w: entry %d: %w", errSelection, index, err)
 		}
 		if err := writePart(w, f); err != nil {
 			return err
@@ -160,10 +160,10 @@ func (x *export) read(sel RangeSelection, w io.Writer) (*Stretch, []uint64, erro
 			err = x.takeSigner(p.Frame)
 		}
 		if err == nil && len(p.Body) > 0 && entry.Access != nil && leaf.Result == ledger.Committed && sel.Rests != nil {
-			err = rests(sel, entry.Access, p.Body, facts)
+			err = addDependencies(sel, entry.Access, p.Body, facts)
 		}
 		if err != nil {
-			return fmt.Errorf("%w: entry %d: %w", ErrSelection, at, err)
+			return fmt.Errorf("%w: entry %d: %w", errSelection, at, err)
 		}
 		t.add(at, leaf, entry, len(p.Body) > 0)
 		authors[entry.Author]++
@@ -171,13 +171,13 @@ func (x *export) read(sel RangeSelection, w io.Writer) (*Stretch, []uint64, erro
 		return writePart(w, p)
 	})
 	if err == nil && (at != sel.Next || at == sel.First) {
-		err = fmt.Errorf("%w: got entries %d to %d, want up to %d", ErrSelection, sel.First, at, sel.Next)
+		err = fmt.Errorf("%w: got entries %d to %d, want up to %d", errSelection, sel.First, at, sel.Next)
 	}
 	return t.stretch(sel.Range, authors), slices.Sorted(maps.Keys(facts)), err
 }
 
-// rests adds the facts in front of the range on which a decision rested.
-func rests(sel RangeSelection, a *ledger.Access, raw []byte, facts map[uint64]bool) error {
+// addDependencies adds the facts in front of the range on which a decision rested.
+func addDependencies(sel RangeSelection, a *ledger.Access, raw []byte, facts map[uint64]bool) error {
 	body, _, err := ledger.DecodeBody(gm.Emmansun(), raw)
 	if err != nil {
 		return err

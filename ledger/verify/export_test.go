@@ -24,7 +24,7 @@ func TestExportRefusesWhatCannotBeProven(t *testing.T) {
 	} {
 		s := w.selection(t, about)
 		change(&s)
-		if _, err := Export(engine, w.depts["minzheng"], s); !errors.Is(err, ErrSelection) {
+		if _, err := Export(engine, w.depts["minzheng"], s); !errors.Is(err, errSelection) {
 			t.Errorf("%s: %v, want ErrSelection", name, err)
 		}
 	}

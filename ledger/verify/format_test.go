@@ -37,7 +37,7 @@ func TestFormatNamesReasonsAndWords(t *testing.T) {
 		t.Fatalf("doc.go names %d reasons", len(want))
 	}
 	for _, lang := range []string{"zh", "en"} {
-		w := wordsOf(lang)
+		w := labelsOf(lang)
 		want = slices.AppendSeq(want, maps.Values(w.terms))
 		for _, f := range reflect.ValueOf(w).Fields() {
 			if f.Kind() == reflect.String {
@@ -128,7 +128,7 @@ func TestARequestWritesNoReport(t *testing.T) {
 func TestARequestSignsForNobody(t *testing.T) {
 	t.Parallel()
 	for _, lang := range []string{"zh", "en"} {
-		w := wordsOf(lang)
+		w := labelsOf(lang)
 		signed := Detail{Operator: "op-17", Signed: []exchange.Operator{"op-17"}}
 		said := []string{signed.named("op-17", w)}
 		for _, who := range []exchange.Operator{exchange.Operator(said[0]), `op-17" (` + exchange.Operator(w.signed) + ")", "op-17\u200b", "op-17"} {

@@ -8,28 +8,28 @@ import (
 	"xinqiao/exchange"
 )
 
-// listWords are the labels of an access list without names. Like words, they are part of the format.
-type listWords struct {
+// listLabels are the labels of an access list without names. Like words, they are part of the format.
+type listLabels struct {
 	title, period, count, stated, silent, omitted, exception, deferred string
 	basis, detail, erased, unknown, inquiries, area                    string
 }
 
-func listWordsOf(lang string) listWords {
+func listLabelsOf(lang string) listLabels {
 	if lang == "en" {
-		return listWords{title: "Accesses to a person's data", period: "period", count: "accesses",
+		return listLabels{title: "Accesses to a person's data", period: "period", count: "accesses",
 			stated: "statements from", silent: "NO STATEMENT FROM", omitted: "LEFT OUT BY", exception: "note",
 			deferred: "An access whose notice is lawfully deferred appears only when the deferral ends.",
 			basis:    "legal basis", detail: "detail", erased: "erased", unknown: "no party has given it",
 			inquiries: "Logins to the portal", area: "in the table of area"}
 	}
-	return listWords{title: "个人数据查询记录", period: "期间", count: "查询次数",
+	return listLabels{title: "个人数据查询记录", period: "期间", count: "查询次数",
 		stated: "已出具声明的部门", silent: "未出具声明的部门", omitted: "有遗漏的部门", exception: "说明",
 		deferred: "依法暂缓告知的查询，在暂缓期满后才会列出。",
 		basis:    "合法性基础", detail: "详情", erased: "已删除", unknown: "双方均未提供", inquiries: "门户登录记录",
 		area: "随区域数据回流"}
 }
 
-func (l AccessList) sections(w words) []section {
+func (l AccessList) sections(w labels) []section {
 	if l.Names != nil {
 		return l.named(w.lang).sections()
 	}
@@ -65,7 +65,7 @@ func (l AccessList) sections(w words) []section {
 	return out
 }
 
-func (a ListedAccess) lines(w words, lw listWords) []line {
+func (a ListedAccess) lines(w labels, lw listLabels) []line {
 	lines := []line{{w.when, clock(a.Time)}, {w.asked, string(a.Requester)}, {w.of, string(a.Holder)},
 		{w.outcome, w.term(a.Outcome.String())}}
 	d := a.Detail

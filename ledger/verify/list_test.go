@@ -165,7 +165,7 @@ func FuzzListStatement(f *testing.F) {
 		if err != nil {
 			return
 		}
-		for _, s := range append(list.sections(wordsOf("en")), list.named("en").sections()...) {
+		for _, s := range append(list.sections(labelsOf("en")), list.named("en").sections()...) {
 			if slices.ContainsFunc(s.lines, func(l line) bool {
 				return strings.ContainsAny(s.title+l.label+l.value, "\n\x1b")
 			}) {

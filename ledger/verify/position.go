@@ -7,8 +7,8 @@ import (
 	"xinqiao/ledger/checkpoint"
 )
 
-// ErrNoEntries reports a file that a time-stamp cannot date.
-var ErrNoEntries = errors.New("a citizen's certificate or a fork file proves no ledger entry, so it cannot be dated")
+// errNoEntries reports a file that a time-stamp cannot date.
+var errNoEntries = errors.New("a citizen's certificate or a fork file proves no ledger entry, so it cannot be dated")
 
 // A Position is the place of a file's entries in the ledger.
 type Position struct {
@@ -17,7 +17,7 @@ type Position struct {
 }
 
 // ReadPosition reads the position of an evidence file, a printable statement or a response certificate. It verifies
-// nothing. The error is ErrNoEntries, ErrNotZip or a *Failure, unless reading fails.
+// nothing. The error is errNoEntries, ErrNotZip or a *Failure, unless reading fails.
 func ReadPosition(file io.ReaderAt, size int64) (Position, error) {
 	fork, forkErr := forkIn(file, size)
 	page, pageErr := certificateIn(file, size)
@@ -32,7 +32,7 @@ func ReadPosition(file io.ReaderAt, size int64) (Position, error) {
 		return f.position()
 	}
 	if fork != nil || page != nil {
-		return Position{}, ErrNoEntries
+		return Position{}, errNoEntries
 	}
 	var v verifier
 	if err := v.openFile(file, size); err != nil {

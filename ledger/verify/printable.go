@@ -42,7 +42,7 @@ func (d Evidence) listPage(langs ...string) []byte {
 	page := fmt.Sprintf(printableHead, langs[0], d.List.named(langs[0]).text("title"))
 	for _, lang := range langs {
 		n := d.List.named(lang)
-		page += htmlSection(lang, n.text("title"), n.text("claim"), d.sections(wordsOf(lang)))
+		page += htmlSection(lang, n.text("title"), n.text("claim"), d.sections(labelsOf(lang)))
 	}
 	return []byte(page + printableFoot)
 }

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// sayEvery is how often whoever waits is told how far it is.
-const sayEvery = 5 * time.Second
+// progressEvery is how often whoever waits is told how far it is.
+const progressEvery = 5 * time.Second
 
 // ProgressTo returns an Options.Progress that tells a person, in lines that begin with prefix.
 func ProgressTo(w io.Writer, prefix string, clock func() time.Time) func(done, total uint64) {
@@ -26,7 +26,7 @@ func ProgressAs(w io.Writer, prefix, format string, clock func() time.Time) func
 		if started.IsZero() {
 			started, said, before = now, now, done
 		}
-		if now.Sub(said) < sayEvery || done <= before {
+		if now.Sub(said) < progressEvery || done <= before {
 			return
 		}
 		said = now

@@ -54,9 +54,9 @@ type walk struct {
 	time   int64
 	tally  tally
 	counts map[exchange.Dept]uint64 // of their authors
-	shelf  *shelf                   // facts, if decisions are to be made again
+	cache  *factCache               // facts, if decisions are to be made again
 
-	standing map[gm.Digest]standing // of the certificates in the file
+	standing map[gm.Digest]certStatus // of the certificates in the file
 }
 
 // chained is a department's last frame.
@@ -68,7 +68,7 @@ type chained struct {
 // checkRange proves all leaves of a range: each as its author's, and together as the ledger's.
 func (v *verifier) checkRange() error {
 	w := walk{verifier: v, Range: *v.manifest.Range, keys: keys{known: map[string]known{}}, chains: map[exchange.Dept]chained{}, counts: map[exchange.Dept]uint64{},
-		standing: map[gm.Digest]standing{}}
+		standing: map[gm.Digest]certStatus{}}
 	if err := w.readProof(); err != nil {
 		return err
 	}
@@ -91,7 +91,7 @@ func (v *verifier) checkRange() error {
 	if err := w.checkLastOfRange(); err != nil {
 		return err
 	}
-	v.stretch, v.counted, v.shelf = w.tally.stretch(w.Range, w.counts), w.tally, w.shelf
+	v.stretch, v.counted, v.cache = w.tally.stretch(w.Range, w.counts), w.tally, w.cache
 	return nil
 }
 
@@ -157,8 +157,8 @@ func (w *walk) count() error {
 		if len(p.Frame) > 0 {
 			frame = p.Frame
 		}
-		if len(p.Body) > 0 && w.Judge != nil && w.shelf == nil {
-			w.shelf = newShelf(w.verifier, w.First)
+		if len(p.Body) > 0 && w.Evaluator != nil && w.cache == nil {
+			w.cache = newFactCache(w.verifier, w.First)
 		}
 	}
 	if _, err := in.leaf(); err != io.EOF {
@@ -287,7 +287,7 @@ func (w *walk) check(r inFrame) (s seen) {
 			s.certs = append(s.certs, certifies{dept, now})
 		}
 		switch {
-		case w.shelf == nil || leaf.Result != ledger.Committed:
+		case w.cache == nil || leaf.Result != ledger.Committed:
 		case entry.Fact != nil:
 			s.facts = append(s.facts, shelve(r.first+uint64(i), entry.Fact, hash, p.at))
 		case len(p.Body) > 0:
@@ -319,14 +319,14 @@ func (w *walk) take(all []seen) error {
 		}
 		w.tally.join(s.tally)
 		w.counts[s.frame.body.Dept] += uint64(len(s.hashes))
-		if w.shelf != nil {
-			w.shelf.add(s.facts...)
+		if w.cache != nil {
+			w.cache.add(s.facts...)
 		}
 		asked = append(asked, s.asked...)
 	}
-	if w.shelf != nil {
-		for i, v := range inParallel(asked, w.shelf.judge) {
-			w.shelf.note(asked[i].index, v)
+	if w.cache != nil {
+		for i, v := range inParallel(asked, w.cache.reevaluate) {
+			w.cache.note(asked[i].index, v)
 		}
 	}
 	return nil
@@ -462,8 +462,8 @@ func (w *walk) readFacts() error {
 			if f.err != nil {
 				return f.err
 			}
-			if w.shelf != nil {
-				w.shelf.add(f.shelved)
+			if w.cache != nil {
+				w.cache.add(f.shelved)
 			}
 		}
 		clear(some) // or the last few would hold on to their bytes

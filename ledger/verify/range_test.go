@@ -417,7 +417,7 @@ type pastly struct {
 }
 
 // judgeInto notes what it is asked.
-func judgeInto(mu *sync.Mutex, seen map[ledger.ID]pastly) Judge {
+func judgeInto(mu *sync.Mutex, seen map[ledger.ID]pastly) Evaluator {
 	return func(p Past) (Gap, error) {
 		var s pastly
 		for _, f := range p.Facts {
@@ -511,7 +511,7 @@ func (w *world) resting(t testing.TB) (func(*ledger.Access, ledger.Body) ([]uint
 		}
 	}
 	rests := func(a *ledger.Access, b ledger.Body) ([]uint64, error) {
-		list, err := grounds(a, b, w.tree.Size(), all)
+		list, err := dependencies(a, b, w.tree.Size(), all)
 		if errors.Is(err, errMissing) {
 			err = nil
 		}

@@ -167,7 +167,7 @@ func finding(files map[string][]byte, index uint64) (Finding, error) {
 // named returns a person's name, and whether their signature came with the request. Without
 // one it is the word of the requester's system, who can call somebody "op-17 (with their signature)": what
 // is no identifier stands between quotation marks.
-func (d *Detail) named(who exchange.Operator, w words) string {
+func (d *Detail) named(who exchange.Operator, w labels) string {
 	name := string(who)
 	if who != "" && !who.Valid() {
 		name = `"` + strings.ReplaceAll(name, `"`, string(unicode.ReplacementChar)) + `"`
@@ -226,7 +226,7 @@ type section struct {
 
 // Text returns what the evidence says in Chinese ("zh") or English ("en"). Times
 // are those of China.
-func (d Evidence) Text(lang string) string { return plainText(d.sections(displayWords(lang))) }
+func (d Evidence) Text(lang string) string { return plainText(d.sections(displayLabels(lang))) }
 
 func plainText(sections []section) string {
 	var b strings.Builder
@@ -243,7 +243,7 @@ func plainText(sections []section) string {
 	return b.String()
 }
 
-func (d Evidence) sections(w words) []section {
+func (d Evidence) sections(w labels) []section {
 	if d.hasNames() {
 		return append(d.List.sections(w), d.List.named(w.lang).proof(d))
 	}
@@ -302,7 +302,7 @@ func unseen(r rune) bool {
 	return false
 }
 
-func (f Finding) lines(w words) []line {
+func (f Finding) lines(w labels) []line {
 	list := []line{
 		{w.id, f.Entry},
 		{w.kind, w.term(f.Kind)},
@@ -358,8 +358,8 @@ func (f Finding) lines(w words) []line {
 }
 
 func (d Evidence) text() []byte {
-	page := func(w words) string { return w.title + "\n" + w.claim + "\n\n" + plainText(d.sections(w)) }
-	return []byte(d.Partial.Text("zh") + d.Partial.Text("en") + page(wordsOf("zh")) + "\n" + page(wordsOf("en")))
+	page := func(w labels) string { return w.title + "\n" + w.claim + "\n\n" + plainText(d.sections(w)) }
+	return []byte(d.Partial.Text("zh") + d.Partial.Text("en") + page(labelsOf("zh")) + "\n" + page(labelsOf("en")))
 }
 
 func (d Evidence) html() []byte {
@@ -368,7 +368,7 @@ func (d Evidence) html() []byte {
 	}
 	var b strings.Builder
 	b.WriteString("<!DOCTYPE html>\n<html lang=\"zh-CN\">\n<head>\n<meta charset=\"utf-8\">\n<title>" +
-		html.EscapeString(wordsOf("zh").title) + "</title>\n<style>\n" +
+		html.EscapeString(labelsOf("zh").title) + "</title>\n<style>\n" +
 		"body{font-family:sans-serif;max-width:60em;margin:2em auto;padding:0 1em;line-height:1.5}\n" +
 		"table{border-collapse:collapse;width:100%;margin:0 0 1.5em}\n" +
 		"th{text-align:left;font-weight:normal;color:#555;width:12em;vertical-align:top}\n" +
@@ -376,7 +376,7 @@ func (d Evidence) html() []byte {
 		"@media print{table{break-inside:avoid}}\n</style>\n</head>\n<body>\n")
 	b.WriteString(d.Partial.html("zh") + d.Partial.html("en"))
 	for _, lang := range []string{"zh", "en"} {
-		w := wordsOf(lang)
+		w := labelsOf(lang)
 		b.WriteString(htmlSection(lang, w.title, w.claim, d.sections(w)))
 	}
 	b.WriteString("</body>\n</html>\n")

@@ -27,7 +27,7 @@ type Stretch struct {
 	Details  uint64                   `json:"details"`        // disclosed
 	Idle     []uint64                 `json:"idle,omitempty"` // the first 100 that are stale or refused
 	// Decisions says what became of making them again, when somebody has; no file says it.
-	Decisions *Rejudged      `json:"decisions,omitempty"`
+	Decisions *Reevaluation  `json:"decisions,omitempty"`
 	Subjects  []EntrySubject `json:"subjects,omitempty"` // only with Options.FullNumbers
 }
 
@@ -123,7 +123,7 @@ func kindName(k ledger.Kind) string {
 }
 
 // section is the block of a readable report.
-func (s Stretch) section(w words) section {
+func (s Stretch) section(w labels) section {
 	kinds, outcomes, results := []string{}, []string{}, []string{}
 	for k := ledger.KindAccess; k <= disposals; k++ {
 		kinds = append(kinds, kindName(k))

@@ -22,7 +22,7 @@ func TestNamingAllStrikesGathersNothing(t *testing.T) {
 	const strikes = 3072 // the ledger takes no more of one department
 	var file bytes.Buffer
 	facts := make([]ledger.Recorded, 1+strikes)
-	shelf := newShelf(&verifier{engines: [2]gm.Engine{engine, engine}}, 0)
+	cache := newFactCache(&verifier{engines: [2]gm.Engine{engine, engine}}, 0)
 	body := ledger.Body{}
 	for i := range facts {
 		index := uint64(i)
@@ -33,20 +33,20 @@ func TestNamingAllStrikesGathersNothing(t *testing.T) {
 		}
 		facts[i] = ledger.Recorded{Index: index, Leaf: ledger.Leaf{Result: ledger.Committed}, Entry: ledger.Entry{Author: "zhujian", Fact: &c}}
 		raw := factLeaf(t, c)
-		shelf.add(shelve(index, &c, merkle.LeafHash(engine, raw), int64(file.Len())))
+		cache.add(shelve(index, &c, merkle.LeafHash(engine, raw), int64(file.Len())))
 		if err := writePart(&file, Part{Leaf: raw}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	shelf.parts = map[string]*io.SectionReader{fileRange: io.NewSectionReader(bytes.NewReader(file.Bytes()), 0, int64(file.Len()))}
+	cache.parts = map[string]*io.SectionReader{fileRange: io.NewSectionReader(bytes.NewReader(file.Bytes()), 0, int64(file.Len()))}
 	a := &ledger.Access{Holder: "minzheng", Requester: "zhujian", Outcome: exchange.Refused}
 
 	began := time.Now()
-	needed, err := grounds(a, body, strikes+1, facts)
+	needed, err := dependencies(a, body, strikes+1, facts)
 	if err != nil || len(needed) != len(facts) {
 		t.Errorf("%d facts, %v", len(needed), err)
 	}
-	read, err := shelf.grounds(decided{index: strikes + 1, entry: ledger.Entry{Access: a}}, body)
+	read, err := cache.dependencies(decided{index: strikes + 1, entry: ledger.Entry{Access: a}}, body)
 	if err != nil || len(read) != len(facts) {
 		t.Errorf("%d facts are kept of %d, %v", len(read), len(facts), err)
 	}
@@ -61,7 +61,7 @@ func TestNamingAllStrikesGathersNothing(t *testing.T) {
 		t.Errorf("a judge takes %d bytes to read that %d were struck", took, len(f.Struck))
 	}
 	slices.Reverse(facts)
-	if again, err := grounds(a, body, strikes+1, facts); err != nil || !slices.Equal(again, needed) {
+	if again, err := dependencies(a, body, strikes+1, facts); err != nil || !slices.Equal(again, needed) {
 		t.Errorf("in another order: %d facts, %v", len(again), err)
 	}
 }

@@ -19,7 +19,7 @@ import (
 
 // Formats of the two files.
 const (
-	FormatEvidence = "xinqiao-evidence/1"
+	formatEvidence = "xinqiao-evidence/1"
 	FormatTrust    = "xinqiao-trust/1"
 )
 

@@ -49,13 +49,13 @@ type Report struct {
 }
 
 // Run is Check of a file in memory.
-func Run(file []byte, t Trust, judge Judge) (Report, error) {
-	return Check(bytes.NewReader(file), int64(len(file)), t, Options{Judge: judge})
+func Run(file []byte, t Trust, evaluator Evaluator) (Report, error) {
+	return Check(bytes.NewReader(file), int64(len(file)), t, Options{Evaluator: evaluator})
 }
 
 // Options are the choices of Check.
 type Options struct {
-	Judge Judge // makes the decisions again; nil makes none
+	Evaluator Evaluator // makes the decisions again; nil makes none
 	// Progress is told how many of a range's entries are checked, from time to time.
 	Progress func(done, total uint64)
 	// FullNumbers unmasks the subjects' identifiers. For a range it lists them, so memory grows with the range.
@@ -88,7 +88,7 @@ func check(first, second gm.Engine, file io.ReaderAt, size int64, t Trust, o Opt
 		{"list", v.checkStatements},
 		{"report", v.checkReport},
 		{"complete", v.checkComplete},
-		{"decisions", v.judgeAll},
+		{"decisions", v.reevaluateAll},
 		{"list-complete", v.checkListComplete},
 	}
 	if b, err := forkIn(file, size); err != nil {
@@ -121,8 +121,8 @@ func check(first, second gm.Engine, file io.ReaderAt, size int64, t Trust, o Opt
 		if r.Reason == ReasonIncomplete {
 			r.List = v.list
 		}
-		if s.name == "decisions" && v.shelf != nil {
-			r.Wrong = v.shelf.rejudged.First
+		if s.name == "decisions" && v.cache != nil {
+			r.Wrong = v.cache.rejudged.First
 		}
 		return r, err
 	}
@@ -160,10 +160,10 @@ type verifier struct {
 	evidence Evidence
 	stretch  *Stretch // what a range has
 	counted  tally
-	shelf    *shelf // and what became of its decisions
-	fork     fork   // of a fork file
-	page     []byte // of a printable statement: the whole file
-	embedded []byte // and the evidence file in it
+	cache    *factCache // and what became of its decisions
+	fork     fork       // of a fork file
+	page     []byte     // of a printable statement: the whole file
+	embedded []byte     // and the evidence file in it
 
 	certifiedRecord *CertifiedRecord     // of a certificate
 	responses       *ResponseCertificate // of a response certificate
@@ -256,8 +256,8 @@ func (v *verifier) checkManifest() error {
 		return fail(ReasonManifest, fileManifest, "%w", err)
 	}
 	switch {
-	case m.Format != FormatEvidence:
-		return fail(ReasonFormat, fileManifest, "format %q: want %q", m.Format, FormatEvidence)
+	case m.Format != formatEvidence:
+		return fail(ReasonFormat, fileManifest, "format %q: want %q", m.Format, formatEvidence)
 	case m.Origin != v.trust.Origin:
 		return fail(ReasonOrigin, fileManifest, "the file is from ledger %q, but the trust file is for %q", m.Origin,
 			v.trust.Origin)

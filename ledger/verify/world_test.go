@@ -28,8 +28,8 @@ var (
 )
 
 // rerun is Run for many variants of one file: the slow engine verifies the signatures that they share once.
-func rerun(file []byte, t Trust, judge Judge) (Report, error) {
-	return check(engine, second, bytes.NewReader(file), int64(len(file)), t, Options{Judge: judge})
+func rerun(file []byte, t Trust, evaluator Evaluator) (Report, error) {
+	return check(engine, second, bytes.NewReader(file), int64(len(file)), t, Options{Evaluator: evaluator})
 }
 
 // dept is one department with its key in hand.
@@ -297,6 +297,6 @@ func readZip(b []byte) (map[string][]byte, error) {
 	return a.files, err
 }
 
-func run(first, second gm.Engine, file []byte, trust Trust, judge Judge) (Report, error) {
-	return check(first, second, bytes.NewReader(file), int64(len(file)), trust, Options{Judge: judge})
+func run(first, second gm.Engine, file []byte, trust Trust, evaluator Evaluator) (Report, error) {
+	return check(first, second, bytes.NewReader(file), int64(len(file)), trust, Options{Evaluator: evaluator})
 }

@@ -157,13 +157,13 @@ func TestRefusedRecords(t *testing.T) {
 	}
 }
 
-func standing(t *testing.T, r authority.Record, salt []byte) authority.Standing {
+func standing(t *testing.T, r authority.Record, salt []byte) authority.Status {
 	t.Helper()
 	c, err := r.Commitment(gm.Emmansun(), salt)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return authority.Standing{Commitment: c, Provider: r.Provider, Grantee: r.Grantee, State: policy.StateActive,
+	return authority.Status{Commitment: c, Provider: r.Provider, Grantee: r.Grantee, State: policy.StateActive,
 		NotBefore: r.NotBefore, NotAfter: r.NotAfter, Registered: now.Unix(), MaxReads: r.Use.MaxReads, Reads: 1}
 }
 
@@ -186,18 +186,18 @@ func TestFactsRestOnTheLedger(t *testing.T) {
 	if a := r.Facts(e, law, salt, s, r.Subject, "ZJ-2026-2"); a.CaseMatches {
 		t.Error("a consent for one case serves for another")
 	}
-	for name, spoil := range map[string]func(*authority.Record, *authority.Standing, *[]byte){
-		"a field added":        func(r *authority.Record, _ *authority.Standing, _ *[]byte) { r.Views[0].View.Field = "photo" },
-		"another subject":      func(r *authority.Record, _ *authority.Standing, _ *[]byte) { r.Subject.ID = "110101199003070001" },
-		"another salt":         func(_ *authority.Record, _ *authority.Standing, salt *[]byte) { *salt = bytes.Repeat([]byte{8}, 32) },
-		"a short salt":         func(_ *authority.Record, _ *authority.Standing, salt *[]byte) { *salt = (*salt)[:8] },
-		"no commitment":        func(_ *authority.Record, s *authority.Standing, _ *[]byte) { s.Commitment = gm.Digest{} },
-		"another provider":     func(_ *authority.Record, s *authority.Standing, _ *[]byte) { s.Provider = "gongan" },
-		"another grantee":      func(_ *authority.Record, s *authority.Standing, _ *[]byte) { s.Grantee = "gongan" },
-		"quota of the ledger":  func(_ *authority.Record, s *authority.Standing, _ *[]byte) { s.MaxReads = 4 },
-		"unbounded quota":      func(_ *authority.Record, s *authority.Standing, _ *[]byte) { s.MaxReads = 0 },
-		"longer on the ledger": func(_ *authority.Record, s *authority.Standing, _ *[]byte) { s.NotAfter++ },
-		"no ledger entry":      func(_ *authority.Record, s *authority.Standing, _ *[]byte) { *s = authority.Standing{} },
+	for name, spoil := range map[string]func(*authority.Record, *authority.Status, *[]byte){
+		"a field added":        func(r *authority.Record, _ *authority.Status, _ *[]byte) { r.Views[0].View.Field = "photo" },
+		"another subject":      func(r *authority.Record, _ *authority.Status, _ *[]byte) { r.Subject.ID = "110101199003070001" },
+		"another salt":         func(_ *authority.Record, _ *authority.Status, salt *[]byte) { *salt = bytes.Repeat([]byte{8}, 32) },
+		"a short salt":         func(_ *authority.Record, _ *authority.Status, salt *[]byte) { *salt = (*salt)[:8] },
+		"no commitment":        func(_ *authority.Record, s *authority.Status, _ *[]byte) { s.Commitment = gm.Digest{} },
+		"another provider":     func(_ *authority.Record, s *authority.Status, _ *[]byte) { s.Provider = "gongan" },
+		"another grantee":      func(_ *authority.Record, s *authority.Status, _ *[]byte) { s.Grantee = "gongan" },
+		"quota of the ledger":  func(_ *authority.Record, s *authority.Status, _ *[]byte) { s.MaxReads = 4 },
+		"unbounded quota":      func(_ *authority.Record, s *authority.Status, _ *[]byte) { s.MaxReads = 0 },
+		"longer on the ledger": func(_ *authority.Record, s *authority.Status, _ *[]byte) { s.NotAfter++ },
+		"no ledger entry":      func(_ *authority.Record, s *authority.Status, _ *[]byte) { *s = authority.Status{} },
 	} {
 		r, s, salt := consent(), s, salt
 		spoil(&r, &s, &salt)
@@ -241,14 +241,14 @@ func TestStandingOverTime(t *testing.T) {
 	r := consent()
 	s := standing(t, r, bytes.Repeat([]byte{7}, 32))
 	for _, c := range []struct {
-		spoil func(*authority.Standing)
+		spoil func(*authority.Status)
 		at    time.Time
 		want  policy.AuthorityState
 	}{
-		{func(*authority.Standing) {}, now, policy.StateActive},
-		{func(*authority.Standing) {}, time.Unix(r.NotAfter, 0), policy.StateExpired},
-		{func(s *authority.Standing) { s.Reads = 3 }, now, policy.StateExhausted},
-		{func(s *authority.Standing) { s.State = policy.StateWithdrawn; s.Reads = 3 }, now, policy.StateWithdrawn},
+		{func(*authority.Status) {}, now, policy.StateActive},
+		{func(*authority.Status) {}, time.Unix(r.NotAfter, 0), policy.StateExpired},
+		{func(s *authority.Status) { s.Reads = 3 }, now, policy.StateExhausted},
+		{func(s *authority.Status) { s.State = policy.StateWithdrawn; s.Reads = 3 }, now, policy.StateWithdrawn},
 	} {
 		x := s
 		c.spoil(&x)

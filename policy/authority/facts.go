@@ -12,9 +12,9 @@ import (
 	"xinqiao/policy/profile"
 )
 
-// Standing is what the ledger says of a record: everything that is known of it
+// Status is what the ledger says of a record: everything that is known of it
 // without the record itself. Times are Unix seconds.
-type Standing struct {
+type Status struct {
 	Commitment gm.Digest
 	Wider      []gm.Digest // of what it has superseded
 	Provider   exchange.Dept
@@ -30,7 +30,7 @@ type Standing struct {
 
 // At returns the state at t as a person is shown it: an active record past its
 // end is expired, one whose reads are used up is exhausted.
-func (s Standing) At(t time.Time) policy.AuthorityState {
+func (s Status) At(t time.Time) policy.AuthorityState {
 	switch {
 	case s.State != policy.StateActive:
 		return s.State
@@ -47,7 +47,7 @@ func (s Standing) At(t time.Time) policy.AuthorityState {
 // or whose parties, validity or quota differ from the ledger's, is no record:
 // the ledger enforces what stands there, so nothing else may be judged. Nor is one that the law
 // does not know: its requester may have registered anything.
-func (r Record) Facts(e gm.Engine, law profile.Profile, salt []byte, s Standing, subject exchange.Subject, c exchange.Case) policy.Authority {
+func (r Record) Facts(e gm.Engine, law profile.Profile, salt []byte, s Status, subject exchange.Subject, c exchange.Case) policy.Authority {
 	commitment, err := r.Commitment(e, salt)
 	if slices.Contains(s.Wider, commitment) {
 		s.Commitment, s.NotAfter, s.MaxReads = commitment, r.NotAfter, r.Use.MaxReads

@@ -30,7 +30,7 @@ func FuzzDecode(f *testing.F) {
 			t.Errorf("two encodings of one record: %v\n%x\n%x", err, b, again)
 		}
 		_ = r.Check(law, now) // whatever it says: it must not panic
-		if a := r.Facts(e, law, salt, authority.Standing{}, exchange.Subject{}, ""); a.Present {
+		if a := r.Facts(e, law, salt, authority.Status{}, exchange.Subject{}, ""); a.Present {
 			t.Errorf("a record that nobody has committed to counts: %+v", r)
 		}
 	})

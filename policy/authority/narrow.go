@@ -23,7 +23,7 @@ type Opening struct {
 }
 
 // Commitment returns what the ledger has of the record.
-func (o Opening) Commitment(e gm.Engine) gm.Digest { return gm.Commit(e, Domain, o.Salt[:], o.Record) }
+func (o Opening) Commitment(e gm.Engine) gm.Digest { return gm.Commit(e, domain, o.Salt[:], o.Record) }
 
 // Narrow returns the record that supersedes r. Nobody is asked for that, so it may only cover
 // less: ErrWider otherwise.

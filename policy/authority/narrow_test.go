@@ -118,7 +118,7 @@ func TestSuperseded(t *testing.T) {
 		}
 		return c
 	}
-	s := authority.Standing{Commitment: commit(narrow), Wider: []gm.Digest{commit(wide)}, Provider: wide.Provider, Grantee: wide.Grantee,
+	s := authority.Status{Commitment: commit(narrow), Wider: []gm.Digest{commit(wide)}, Provider: wide.Provider, Grantee: wide.Grantee,
 		State: policy.StateActive, NotBefore: narrow.NotBefore, NotAfter: narrow.NotAfter, Registered: wide.NotBefore, MaxReads: narrow.Use.MaxReads}
 	for _, c := range []struct {
 		r         authority.Record

@@ -13,8 +13,8 @@ import (
 	"xinqiao/policy/profile"
 )
 
-// Domain separates commitments to records from everything else that is hashed.
-const Domain = "xinqiao/authority/v1"
+// domain separates commitments to records from everything else that is hashed.
+const domain = "xinqiao/authority/v1"
 
 // Schema names the form of a record.
 const Schema = "xinqiao.authority/1"
@@ -31,7 +31,7 @@ var (
 	ErrRecord = errors.New("unacceptable authority record")
 	ErrGrant  = errors.New("unacceptable share grant")
 	ErrRoster = errors.New("unacceptable roster")
-	ErrSalt   = errors.New("the salt of a commitment is too short")
+	errSalt   = errors.New("the salt of a commitment is too short")
 )
 
 // Record is one authority record (授权记录). Times are Unix seconds.
@@ -133,13 +133,13 @@ func DecodeWithBasis(b []byte, basis exchange.BasisKind) (Record, bool) {
 // the commitment meaningless (PIPL Art. 47).
 func (r Record) Commitment(e gm.Engine, salt []byte) (gm.Digest, error) {
 	if len(salt) < MinSalt {
-		return gm.Digest{}, ErrSalt
+		return gm.Digest{}, errSalt
 	}
 	b, err := r.Encode()
 	if err != nil {
 		return gm.Digest{}, err
 	}
-	return gm.Commit(e, Domain, salt, b), nil
+	return gm.Commit(e, domain, salt, b), nil
 }
 
 // Check reports why the record cannot be registered at the given time, or nil:

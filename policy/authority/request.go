@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"xinqiao/crypto/gm"
-	"xinqiao/exchange"
 	"xinqiao/policy"
 )
 
@@ -170,6 +169,3 @@ func (g Grant) Provided(id ID) Grant {
 	g.Request, g.ID = g.ID, id
 	return g
 }
-
-// PartyOf reports whether dept takes part in what is asked for.
-func (g Grant) PartyOf(dept exchange.Dept) bool { return dept == g.Provider || dept == g.Requester }

@@ -20,8 +20,8 @@ import (
 // SheetTemplate is the notice template of a record that comes from a sheet. The notice's hash is the sheet's root.
 const SheetTemplate = "sheet"
 
-// MaxBlocks bounds the blocks of a sheet.
-const MaxBlocks = 256
+// maxBlocks bounds the blocks of a sheet.
+const maxBlocks = 256
 
 const (
 	domainTerms  = "xinqiao/sheet-terms/v1"
@@ -145,7 +145,7 @@ func (x Excerpt) Covered() exchange.Covered {
 func (x Excerpt) Check(e gm.Engine, root string) error {
 	bad := func(what string) error { return fmt.Errorf("%w: consent sheet: %s", ErrRecord, what) }
 	want, err := digests([]string{root})
-	if err != nil || len(x.Blocks) < 2 || len(x.Blocks) > 3 || x.Size > MaxBlocks || x.Blocks[0].Index != 0 {
+	if err != nil || len(x.Blocks) < 2 || len(x.Blocks) > 3 || x.Size > maxBlocks || x.Blocks[0].Index != 0 {
 		return bad("want a root, the header and one or two lines")
 	}
 	for _, p := range x.Blocks {

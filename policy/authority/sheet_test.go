@@ -54,7 +54,7 @@ func TestSheetBindsItsRecord(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return r.Facts(e, profile.CN(), salt, authority.Standing{Commitment: commitment, Provider: r.Provider,
+		return r.Facts(e, profile.CN(), salt, authority.Status{Commitment: commitment, Provider: r.Provider,
 			Grantee: r.Grantee, State: policy.StateActive, NotBefore: r.NotBefore, NotAfter: r.NotAfter,
 			MaxReads: r.Use.MaxReads}, r.Subject, r.Case).Present
 	}

@@ -30,8 +30,8 @@ type Year struct {
 	Work   []string `json:"work"`
 }
 
-// ErrYear reports a year that is not a calendar's.
-var ErrYear = errors.New("unusable calendar")
+// errYear reports a year that is not a calendar's.
+var errYear = errors.New("unusable calendar")
 
 //go:embed cn/*.json
 var shipped embed.FS
@@ -78,7 +78,7 @@ func (c Calendar) With(years ...Year) (Calendar, error) {
 		maps.DeleteFunc(next.moved, func(day string, _ bool) bool { return day[:4] == fmt.Sprint(y.Year) })
 		next.notices[y.Year] = y.Notice
 		if err := next.take(y); err != nil {
-			return Calendar{}, fmt.Errorf("%w: %d: %w", ErrYear, y.Year, err)
+			return Calendar{}, fmt.Errorf("%w: %d: %w", errYear, y.Year, err)
 		}
 	}
 	return next, nil

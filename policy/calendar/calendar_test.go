@@ -105,7 +105,7 @@ func TestRefusedYears(t *testing.T) {
 		"no date":          {Year: 2027, Notice: "n", Off: off, Work: []string{"tomorrow"}},
 		"half a year long": {Year: 2027, Notice: "n", Off: []Span{{"2027-01-01", "2027-06-01"}}},
 	} {
-		if _, err := Shipped().With(y); !errors.Is(err, ErrYear) {
+		if _, err := Shipped().With(y); !errors.Is(err, errYear) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

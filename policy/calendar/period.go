@@ -30,8 +30,8 @@ const (
 var units = [...][2]string{Workdays: {"working day", "working days"}, Hours: {"hour", "hours"}, Days: {"day", "days"},
 	Months: {"month", "months"}, Years: {"year", "years"}}
 
-// ErrPeriod reports what is no period.
-var ErrPeriod = errors.New(`want a period such as "10 working days", "4 hours", "30 days", "1 month" or "3 years"`)
+// errPeriod reports what is no period.
+var errPeriod = errors.New(`want a period such as "10 working days", "4 hours", "30 days", "1 month" or "3 years"`)
 
 // ParsePeriod reads what String writes.
 func ParsePeriod(s string) (Period, error) {
@@ -43,7 +43,7 @@ func ParsePeriod(s string) (Period, error) {
 			return p, nil
 		}
 	}
-	return Period{}, fmt.Errorf("%q: %w", s, ErrPeriod)
+	return Period{}, fmt.Errorf("%q: %w", s, errPeriod)
 }
 
 // String says it in English, as a profile has it.

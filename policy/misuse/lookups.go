@@ -94,15 +94,15 @@ func (s *step) endVisits() {
 			p := s.profileOf(actor)
 			p.scores.note(dayOf(s.now), 1)
 			if p.visits++; v.lookup && !v.flagged {
-				v.flagged = s.judgeVisit(v, actor, p)
+				v.flagged = s.evaluateVisit(v, actor, p)
 			}
 		}
 	}
 }
 
-// judgeVisit adds a look-up to its patterns: the same shape and items, the same shape and number of items, and for an
-// operator the same kind of basis. It reports whether one has become unlikely.
-func (s *step) judgeVisit(v *visit, actor Actor, p *profile) (found bool) {
+// evaluateVisit adds a look-up to its patterns: the same shape and items, the same shape and number of items, and for
+// an operator the same kind of basis. It reports whether one has become unlikely.
+func (s *step) evaluateVisit(v *visit, actor Actor, p *profile) (found bool) {
 	shape := v.traits | uint64(min(bits.Len(uint(v.rows.distinct)), 3))
 	keys := []uint64{v.items<<shapeBits | shape, ^(uint64(bits.OnesCount64(v.items))<<shapeBits | shape)}
 	if actor == v.actor {

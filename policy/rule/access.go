@@ -13,8 +13,8 @@ import (
 	"xinqiao/policy/profile"
 )
 
-// ErrJudges reports an access about which the two judges differ. A node denies it.
-var ErrJudges = errors.New("the two policy evaluators disagree")
+// ErrEvaluatorsDiffer reports an access about which the two judges differ. A node denies it.
+var ErrEvaluatorsDiffer = errors.New("the two policy evaluators disagree")
 
 // Access is one thing that rules permit: who may see what of an item, in which role,
 // while handling what, for what, on what basis.
@@ -38,7 +38,7 @@ type Access struct {
 
 // Accesses returns everything that a holder's rules permit at a time under the
 // baseline about an adult, where grant, authority record, case and operator are in
-// order, sorted. Both judges are asked about each candidate; ErrJudges names one on
+// order, sorted. Both judges are asked about each candidate; ErrEvaluatorsDiffer names one on
 // which they differ.
 func Accesses(rules []policy.Rule, b policy.Baseline, at time.Time) ([]Access, error) {
 	var out []Access
@@ -71,7 +71,7 @@ func Accesses(rules []policy.Rule, b policy.Baseline, at time.Time) ([]Access, e
 				f.Rules, f.Baseline, f.Restrictions, f.Authority.Statutes = rules, &b, none, r.Statute
 				d := policy.Decide(f)
 				if !second.Agree(f, d) {
-					return nil, fmt.Errorf("%w: rule %s, %s to %s for %s", ErrJudges, r.ID, a.Shown, a.Requester, a.Purpose)
+					return nil, fmt.Errorf("%w: rule %s, %s to %s for %s", ErrEvaluatorsDiffer, r.ID, a.Shown, a.Requester, a.Purpose)
 				}
 				if d.Allow {
 					out = append(out, a)

@@ -54,12 +54,12 @@ func (b Bundle) Owner() exchange.Dept {
 // item to a department for the same purpose. Nothing of a bundle holds unless
 // all of it does.
 func ParseBundle(files map[string][]byte, v Vocabulary) (Bundle, error) {
-	return ParseChanges(files, nil, v)
+	return parseChanges(files, nil, v)
 }
 
-// ParseChanges is ParseBundle, but takes the rules in kept, by file name, as they are. Those are in force already, so
+// parseChanges is ParseBundle, but takes the rules in kept, by file name, as they are. Those are in force already, so
 // one that names a retired code does not hold up a change of another.
-func ParseChanges(files map[string][]byte, kept map[string]policy.Rule, v Vocabulary) (Bundle, error) {
+func parseChanges(files map[string][]byte, kept map[string]policy.Rule, v Vocabulary) (Bundle, error) {
 	if err := checkFiles(files); err != nil {
 		return Bundle{}, err
 	}

@@ -132,13 +132,13 @@ func (c *Cedar) Text() []byte {
 // error means deny.
 func (c *Cedar) Decide(f policy.Facts) (allow bool, failed []exchange.Code, err error) {
 	asked := c.ask(&f)
-	shared, _, err := asked.judge(c.common)
+	shared, _, err := asked.evaluate(c.common)
 	if err != nil {
 		return false, nil, err
 	}
 	best, applies := []exchange.Code{exchange.DenyNoRule}, false
 	for _, r := range c.rules[f.Item] {
-		own, permitted, err := asked.judge(r.own)
+		own, permitted, err := asked.evaluate(r.own)
 		if err != nil {
 			return false, nil, fmt.Errorf("rule %s: %w", r.id, err)
 		}
@@ -180,9 +180,9 @@ func (c *Cedar) ask(f *policy.Facts) questions {
 	return q
 }
 
-// judge returns the codes of the guards that failed, sorted, and whether the part permits the
+// evaluate returns the codes of the guards that failed, sorted, and whether the part permits the
 // request, which only a rule's does.
-func (q questions) judge(p part) (failed []exchange.Code, permitted bool, err error) {
+func (q questions) evaluate(p part) (failed []exchange.Code, permitted bool, err error) {
 	put := func(to policies, about types.EntityGetter) {
 		decision, diag := cedar.Authorize(to, about, q.request)
 		if len(diag.Errors) > 0 {

@@ -71,10 +71,7 @@ func (n Node) List() (out []Node) {
 func (n Node) Text() string { return n.n.text() }
 
 // Word reads one of the known words; what names them in the error.
-func (n Node) Word(what string, known ...string) string { return word[string](n.n, what, known) }
-
-// Texts reads a list of distinct scalars.
-func (n Node) Texts() []string { return n.n.texts() }
+func (n Node) Word(what string, known ...string) string { return code[string](n.n, what, known) }
 
 // Date reads a date, which begins at midnight in Beijing.
 func (n Node) Date() time.Time { return n.n.date() }

@@ -93,7 +93,7 @@ func (x *example) read(n node, v Vocabulary) {
 		for _, b := range exchange.Bases() {
 			known = append(known, string(b))
 		}
-		x.basis = word[exchange.BasisKind](o["basis"], "basis", known)
+		x.basis = code[exchange.BasisKind](o["basis"], "basis", known)
 	}
 	v.setItem(&x.item, o["item"])
 	item, ok := v.item(x.item)
@@ -136,15 +136,15 @@ func (x *example) read(n node, v Vocabulary) {
 	x.readMinor(o["age"], o["supervisor"], o["consent_by"])
 	x.readRoll(o, item)
 	x.readOwnRequest(o, item)
-	x.unsigned = o["signature"].at != nil && word[string](o["signature"], "state of a signature", []string{"given", "missing"}) == "missing"
+	x.unsigned = o["signature"].at != nil && code[string](o["signature"], "state of a signature", []string{"given", "missing"}) == "missing"
 	x.reads, x.probes = o["reads_today"].number(math.MaxUint32), o["probes"].number(math.MaxUint32)
 	x.caseReads = o["reads_in_case"].number(math.MaxUint32)
 	set(&x.assurance, o["assurance"], "level of assurance", levels())
-	x.unconfirmed = o["confirmation"].at != nil && word[string](o["confirmation"], "state of a confirmation", []string{"given", "missing"}) == "missing"
-	x.closed = o["case"].at != nil && word[string](o["case"], "state of a case", []string{"open", "closed"}) == "closed"
-	x.noGrant = o["grant"].at != nil && word[string](o["grant"], "state of a grant", []string{"active", "missing"}) == "missing"
+	x.unconfirmed = o["confirmation"].at != nil && code[string](o["confirmation"], "state of a confirmation", []string{"given", "missing"}) == "missing"
+	x.closed = o["case"].at != nil && code[string](o["case"], "state of a case", []string{"open", "closed"}) == "closed"
+	x.noGrant = o["grant"].at != nil && code[string](o["grant"], "state of a grant", []string{"active", "missing"}) == "missing"
 	if o["authority"].at != nil {
-		s := word[policy.AuthorityState](o["authority"], "state of an authority record", []string{"active", "missing",
+		s := code[policy.AuthorityState](o["authority"], "state of an authority record", []string{"active", "missing",
 			"pending_confirmation", "suspended", "withdrawn", "expired", "exhausted"})
 		x.authority, x.noAuthority = s, s == "missing"
 	}
@@ -155,13 +155,13 @@ func (x *example) readMinor(age, supervisor, consentBy node) {
 	if age.at != nil {
 		x.age = policy.AgeAt(x.law, int(age.number(150)))
 	}
-	x.unsupervised = supervisor.at != nil && word[string](supervisor, "state of an approval", []string{"approved", "missing"}) == "missing"
+	x.unsupervised = supervisor.at != nil && code[string](supervisor, "state of an approval", []string{"approved", "missing"}) == "missing"
 	set(&x.consentBy, consentBy, "person who consents", []string{"subject", "guardian"})
 }
 
 func set[T ~string](to *T, n node, what string, known []string) {
 	if n.at != nil {
-		*to = word[T](n, what, known)
+		*to = code[T](n, what, known)
 	}
 }
 

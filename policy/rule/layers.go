@@ -158,7 +158,7 @@ func prohibition(n node, v Vocabulary) policy.Prohibition {
 	p := policy.Prohibition{
 		ID: o["id"].id(), Class: o["class"].text(), Article: o["article"].text(),
 		To:       v.depts(o["to"]),
-		Purposes: words[exchange.Purpose](o["purposes"], "purpose", codes(v.Purposes)),
+		Purposes: codeList[exchange.Purpose](o["purposes"], "purpose", codes(v.Purposes)),
 		Fields:   knownFields(o["fields"], v),
 	}
 	v.setItem(&p.Item, o["item"])
@@ -235,8 +235,8 @@ func restriction(n node, v Vocabulary) policy.Restriction {
 	o := n.object("id!", "item", "unit", "units", "roles", "purposes", "never", "hours", "signed", "per_day")
 	r := policy.Restriction{
 		ID:       o["id"].id(),
-		Roles:    words[exchange.Role](o["roles"], "role", v.allowed(o["roles"], v.Roles)),
-		Purposes: words[exchange.Purpose](o["purposes"], "purpose", v.allowed(o["purposes"], v.Purposes)),
+		Roles:    codeList[exchange.Role](o["roles"], "role", v.allowed(o["roles"], v.Roles)),
+		Purposes: codeList[exchange.Purpose](o["purposes"], "purpose", v.allowed(o["purposes"], v.Purposes)),
 		Never:    knownFields(o["never"], v),
 		Signed:   o["signed"].demanded(),
 		PerDay:   o["per_day"].number(math.MaxUint32),

@@ -31,7 +31,7 @@ func readOwnRequests(o map[string]node, r *policy.Rule, item exchange.CatalogueI
 			n.fail("it is about people's own requests: add subject_request to basis")
 		}
 	}
-	r.Logins = words[policy.Login](o["logins"], "login", logins())
+	r.Logins = codeList[policy.Login](o["logins"], "login", logins())
 	for _, e := range o["representatives"].list() {
 		name := exchange.Field(e.text())
 		if len(r.Fields[name]) == 0 {
@@ -49,7 +49,7 @@ func relationships(n node, v Vocabulary) (list []policy.Relationship) {
 	kinds := []string{string(policy.Parent), string(policy.AppointedGuardian), string(policy.LegalRepresentative)}
 	for _, e := range n.list() {
 		o := e.object("kind!", "holder!", "item!", "fields!", "born")
-		r := policy.Relationship{Kind: word[policy.RelationshipKind](o["kind"], "kind of relationship", kinds),
+		r := policy.Relationship{Kind: code[policy.RelationshipKind](o["kind"], "kind of relationship", kinds),
 			Holder: v.dept(o["holder"])}
 		v.setItem(&r.Item, o["item"])
 		item, known := v.item(r.Item)

@@ -28,18 +28,18 @@ func TestRulesWithinCatalogue(t *testing.T) {
 			c.Conditions = &exchange.Conditions{Purposes: []exchange.Purpose{"birth-registration"}}
 		},
 	} {
-		words, _ := demoVocabulary(t)
-		whole, err := rule.ParseRule("r.yaml", src, words)
+		vocabulary, _ := demoVocabulary(t)
+		whole, err := rule.ParseRule("r.yaml", src, vocabulary)
 		if err != nil {
 			t.Fatal(err)
 		}
-		narrow(&words.Items[slices.IndexFunc(words.Items, func(c exchange.CatalogueItem) bool { return c.Item == whole.Item })])
+		narrow(&vocabulary.Items[slices.IndexFunc(vocabulary.Items, func(c exchange.CatalogueItem) bool { return c.Item == whole.Item })])
 		var where *rule.Error
-		if _, err := rule.ParseRule("r.yaml", src, words); !errors.As(err, &where) || where.Line < 2 {
+		if _, err := rule.ParseRule("r.yaml", src, vocabulary); !errors.As(err, &where) || where.Line < 2 {
 			t.Errorf("%s beyond the catalogue: %v", name, err)
 		}
-		words.Published, words.Items, words.Depts = true, nil, nil
-		if left, err := rule.ParseRule("r.yaml", src, words); err != nil || !cmp.Equal(left, whole) {
+		vocabulary.Published, vocabulary.Items, vocabulary.Depts = true, nil, nil
+		if left, err := rule.ParseRule("r.yaml", src, vocabulary); err != nil || !cmp.Equal(left, whole) {
 			t.Errorf("published, it reads otherwise: %v\n%s", err, cmp.Diff(whole, left))
 		}
 	}
@@ -54,13 +54,13 @@ func TestPublishedTextOutlivesCatalogues(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	words, whole := demoVocabulary(t)
-	words.Items = slices.DeleteFunc(slices.Clone(words.Items), func(c exchange.CatalogueItem) bool { return c.Holder == "weijian" || c.Holder == "shuiwu" })
-	if _, err := rule.ParseBaseline(rule.BaselineFile, src, words); err == nil {
+	vocabulary, whole := demoVocabulary(t)
+	vocabulary.Items = slices.DeleteFunc(slices.Clone(vocabulary.Items), func(c exchange.CatalogueItem) bool { return c.Holder == "weijian" || c.Holder == "shuiwu" })
+	if _, err := rule.ParseBaseline(rule.BaselineFile, src, vocabulary); err == nil {
 		t.Error("a new baseline about items that nobody lists was accepted")
 	}
-	words.Published = true
-	left, err := rule.ParseBaseline(rule.BaselineFile, src, words)
+	vocabulary.Published = true
+	left, err := rule.ParseBaseline(rule.BaselineFile, src, vocabulary)
 	if err != nil {
 		t.Fatalf("the published baseline: %v", err)
 	}
@@ -73,18 +73,18 @@ func TestPublishedTextOutlivesCatalogues(t *testing.T) {
 func TestPublishedRuleIgnoresAnothersEntry(t *testing.T) {
 	t.Parallel()
 	src := readFile(t, "minzheng", "civil-marriage-record.yaml")
-	words, _ := demoVocabulary(t)
-	want, err := rule.ParseRule("r.yaml", src, words)
+	vocabulary, _ := demoVocabulary(t)
+	want, err := rule.ParseRule("r.yaml", src, vocabulary)
 	if err != nil {
 		t.Fatal(err)
 	}
-	i := slices.IndexFunc(words.Items, func(c exchange.CatalogueItem) bool { return c.Item == want.Item })
-	words.Items[i].Holder = "gongan"
-	if _, err := rule.ParseRule("r.yaml", src, words); err == nil {
+	i := slices.IndexFunc(vocabulary.Items, func(c exchange.CatalogueItem) bool { return c.Item == want.Item })
+	vocabulary.Items[i].Holder = "gongan"
+	if _, err := rule.ParseRule("r.yaml", src, vocabulary); err == nil {
 		t.Error("a new rule for another department's item was accepted")
 	}
-	words.Published = true
-	if got, err := rule.ParseRule("r.yaml", src, words); err != nil || !cmp.Equal(got, want) {
+	vocabulary.Published = true
+	if got, err := rule.ParseRule("r.yaml", src, vocabulary); err != nil || !cmp.Equal(got, want) {
 		t.Errorf("published, it reads otherwise: %v\n%s", err, cmp.Diff(want, got))
 	}
 }

@@ -71,11 +71,11 @@ func readRule(root node, v Vocabulary) (policy.Rule, map[string]node) {
 	r := policy.Rule{
 		ID:       o["rule"].id(),
 		Provider: v.dept(o["provider"]),
-		Purposes: words[exchange.Purpose](o["purposes"], "purpose", v.allowed(o["purposes"], v.Purposes)),
+		Purposes: codeList[exchange.Purpose](o["purposes"], "purpose", v.allowed(o["purposes"], v.Purposes)),
 		Basis:    bases(o["basis"]),
 		Statute:  o["statute"].texts(),
 		Retain:   o["retain"].duration(),
-		Onward:   word[string](o["onward"], "onward rule", []string{"deny"}),
+		Onward:   code[string](o["onward"], "onward rule", []string{"deny"}),
 	}
 	if slices.Contains(r.Basis, exchange.BasisStatutoryDuty) && len(r.Statute) == 0 && o["statute"].at == nil {
 		o["basis"].fail("a rule that accepts statutory_duty cites the statute")
@@ -104,7 +104,7 @@ func readRule(root node, v Vocabulary) (policy.Rule, map[string]node) {
 	r.Limits = limits(o["limits"], v)
 	r.GuardianOfYouth = guardian(o["minor"], r.Basis)
 	r.Assurance, r.Confirm = ofConsents(o["assurance"], o["confirm"], r.Basis)
-	r.Watch = o["watch"].at != nil && word[string](o["watch"], "watch setting", []string{"allowed"}) == "allowed"
+	r.Watch = o["watch"].at != nil && code[string](o["watch"], "watch setting", []string{"allowed"}) == "allowed"
 	r.NotBefore, r.NotAfter = o["valid"].period()
 	readOwnRequests(o, &r, item)
 	checkTable(o, r, item)
@@ -133,7 +133,7 @@ func bases(n node) []exchange.BasisKind {
 	for _, b := range exchange.Bases() {
 		known = append(known, string(b))
 	}
-	return words[exchange.BasisKind](n, "basis", known)
+	return codeList[exchange.BasisKind](n, "basis", known)
 }
 
 func recipients(n node, provider exchange.Dept, needRoles bool, v Vocabulary) []policy.Recipient {
@@ -146,8 +146,8 @@ func recipients(n node, provider exchange.Dept, needRoles bool, v Vocabulary) []
 		o := e.object("dept!", "matters!", roles, "signed")
 		to := policy.Recipient{
 			Dept:    v.dept(o["dept"]),
-			Matters: words[exchange.Matter](o["matters"], "matter", v.allowed(o["matters"], v.Matters)),
-			Roles:   words[exchange.Role](o["roles"], "role", v.allowed(o["roles"], v.Roles)),
+			Matters: codeList[exchange.Matter](o["matters"], "matter", v.allowed(o["matters"], v.Matters)),
+			Roles:   codeList[exchange.Role](o["roles"], "role", v.allowed(o["roles"], v.Roles)),
 			Signed:  o["signed"].demanded(),
 		}
 		if slices.ContainsFunc(out, func(r policy.Recipient) bool { return r.Dept == to.Dept }) {
@@ -233,7 +233,7 @@ func oneMode(n node, cf exchange.CatalogueField) []exchange.View {
 	switch n.at.(type) {
 	case *ast.MappingNode, *ast.MappingValueNode:
 		var out []exchange.View
-		for _, p := range words[string](n.object("predicate!")["predicate"], "predicate of "+string(cf.Name), cf.Predicates) {
+		for _, p := range codeList[string](n.object("predicate!")["predicate"], "predicate of "+string(cf.Name), cf.Predicates) {
 			out = append(out, exchange.View{Field: cf.Name, Mode: exchange.Predicate, Predicate: p})
 		}
 		return out
@@ -291,7 +291,7 @@ func guardian(n node, basis []exchange.BasisKind) bool {
 	}
 	for _, key := range []string{"guardian", "supervisor_approval"} {
 		if o[key].at != nil {
-			word[string](o[key], "demand", []string{"required"})
+			code[string](o[key], "demand", []string{"required"})
 		}
 	}
 	if o["guardian"].at != nil && !slices.Contains(basis, exchange.BasisConsent) {
@@ -309,9 +309,9 @@ func ofConsents(ways, confirm node, basis []exchange.BasisKind) ([]policy.Assura
 		}
 	}
 	if confirm.at != nil {
-		word[string](confirm, "demand", []string{"required"})
+		code[string](confirm, "demand", []string{"required"})
 	}
-	return words[policy.Assurance](ways, "level of assurance", levels()), confirm.at != nil
+	return codeList[policy.Assurance](ways, "level of assurance", levels()), confirm.at != nil
 }
 
 func levels() (out []string) {

@@ -33,7 +33,7 @@ const (
 	RosterFile         = "roster"
 	RecallFile         = "recall"
 	SystemsFile        = "systems"
-	ErasureFile        = "erasure"
+	erasureFile        = "erasure"
 	AdministratorsFile = "administrators.yaml"
 )
 
@@ -103,7 +103,7 @@ func NewSigned(e gm.Engine, m Manifest, files map[string][]byte) (Signed, error)
 // check holds file names and number against the kind.
 func (k Kind) check(files map[string][]byte) error {
 	only := map[Kind]string{KindRestrictions: RestrictionsFile, KindAdministrators: AdministratorsFile,
-		KindRoster: RosterFile, KindRecall: RecallFile, KindSystems: SystemsFile, KindErasure: ErasureFile}[k]
+		KindRoster: RosterFile, KindRecall: RecallFile, KindSystems: SystemsFile, KindErasure: erasureFile}[k]
 	_, alone := files[only]
 	switch {
 	case (k == KindRules || k == KindMatters) && len(files) == 0:
@@ -305,13 +305,13 @@ func Open(e gm.Engine, content []byte, t Terms, v Vocabulary) (Bundle, error) {
 	return ParsePublished(t.Publisher, files, nil, v)
 }
 
-// ParsePublished is ParseChanges for a department's signed files, of which there may be none.
+// ParsePublished is parseChanges for a department's signed files, of which there may be none.
 func ParsePublished(publisher exchange.Dept, files map[string][]byte, kept map[string]policy.Rule,
 	v Vocabulary) (Bundle, error) {
 	if len(files) == 0 {
 		return Bundle{}, nil
 	}
-	b, err := ParseChanges(files, kept, v)
+	b, err := parseChanges(files, kept, v)
 	if err == nil && b.Owner() != publisher {
 		err = fmt.Errorf("%w: it speaks for %s", ErrForeign, b.Owner())
 	}

@@ -38,7 +38,7 @@ func (v *Vocabulary) allowed(n node, terms []policy.Term) []string {
 // dept reads the name of a department.
 func (v *Vocabulary) dept(n node) exchange.Dept {
 	if !v.Published || v.Depts != nil {
-		return word[exchange.Dept](n, "department", codes(v.Depts))
+		return code[exchange.Dept](n, "department", codes(v.Depts))
 	}
 	d := exchange.Dept(n.text())
 	if d != "" && !d.Valid() {
@@ -58,7 +58,7 @@ func (v *Vocabulary) setItem(to *exchange.Item, n node) {
 		return
 	}
 	if !v.Published {
-		*to = word[exchange.Item](n, "item", itemNames(*v))
+		*to = code[exchange.Item](n, "item", itemNames(*v))
 		return
 	}
 	if *to = exchange.Item(n.text()); !to.Valid() {
@@ -114,8 +114,8 @@ func codes(terms []policy.Term) []string {
 // maxChoices is the longest list of codes that a message repeats.
 const maxChoices = 30
 
-// word reads one code that must be in the list.
-func word[T ~string](n node, what string, known []string) T {
+// code reads one code that must be in the list.
+func code[T ~string](n node, what string, known []string) T {
 	s := n.text()
 	switch {
 	case s == "" || slices.Contains(known, s):
@@ -127,9 +127,9 @@ func word[T ~string](n node, what string, known []string) T {
 	return T(s)
 }
 
-// words reads a list of codes that must be in the list, each once.
-func words[T ~string](n node, what string, known []string) []T {
-	return each(n, func(e node) T { return word[T](e, what, known) })
+// codeList reads a list of codes that must be in the list, each once.
+func codeList[T ~string](n node, what string, known []string) []T {
+	return each(n, func(e node) T { return code[T](e, what, known) })
 }
 
 // each reads a list of codes, each once.

@@ -19,8 +19,8 @@ const MaxSocketPath = 107
 // Timeout bounds how long an administrator waits for the ledger.
 const Timeout = 30 * time.Second
 
-// WholeTrailer is the HTTP trailer that ends a file which came whole: what is in it, as JSON.
-const WholeTrailer = "Xinqiao-Whole"
+// wholeTrailer is the HTTP trailer that ends a file which came whole: what is in it, as JSON.
+const wholeTrailer = "Xinqiao-Whole"
 
 // errorTrailer is the HTTP trailer that ends a file which failed after its first byte: an Error, as JSON.
 const errorTrailer = "Xinqiao-Error"

@@ -80,7 +80,7 @@ func TestWireFormat(t *testing.T) {
 	checkWire(t, PublishCatalogue(), None{}, "/catalogue", "")
 	checkWire(t, Renew(), true, "/certificates?forget=true", "")
 	checkWire(t, ListNotices(), "a&b", "/notices?cursor=a%26b", "")
-	checkWire(t, Standing(), StandingQuery{Rules: true},
+	checkWire(t, Snapshot(), SnapshotQuery{Rules: true},
 		"/standing?catalogue=false&estates=false&rules=true&shares=false&uses=false", "")
 	checkWire(t, Erase(), EraseRequest{"7", ledger.EraseCourt, []byte("signed")}, "/erasures?entry=7&reason=court",
 		"signed")

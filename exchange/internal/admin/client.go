@@ -84,7 +84,7 @@ func (op *route) download(ctx context.Context, c *Client, in any, w io.Writer, s
 	if failure := new(Error); json.Unmarshal([]byte(resp.Trailer.Get(errorTrailer)), failure) == nil {
 		return failure
 	}
-	if err := json.Unmarshal([]byte(resp.Trailer.Get(WholeTrailer)), summary); err != nil {
+	if err := json.Unmarshal([]byte(resp.Trailer.Get(wholeTrailer)), summary); err != nil {
 		return fmt.Errorf("download incomplete: missing summary: %w", err)
 	}
 	return nil

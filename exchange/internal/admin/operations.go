@@ -14,9 +14,9 @@ import (
 	"xinqiao/policy/rule"
 )
 
-// Standing returns a governance snapshot of the ledger.
-func Standing() Operation[StandingQuery, governance.Standing] {
-	return declare[governance.Standing]("/standing", SocketUser, query((*StandingQuery).params))
+// Snapshot returns a governance snapshot of the ledger.
+func Snapshot() Operation[SnapshotQuery, governance.Snapshot] {
+	return declare[governance.Snapshot]("/standing", SocketUser, query((*SnapshotQuery).params))
 }
 
 // SubmitOrder submits an order that the sharing authority has signed.
@@ -140,8 +140,8 @@ func ImportLicences() Operation[LicenceRows, []LicenceRow] {
 }
 
 // ListExpiring lists licences in use that expire soon or have expired.
-func ListExpiring() Operation[None, LapsingList] {
-	return declare[LapsingList]("/lapsing", SocketUser, noInput())
+func ListExpiring() Operation[None, ExpiringList] {
+	return declare[ExpiringList]("/lapsing", SocketUser, noInput())
 }
 
 // Attach stores a file for a licence.
@@ -205,8 +205,8 @@ func Prune() Download[None, []Pruned] {
 }
 
 // ArchiveStatus lists the sealed shards, with the certificates and checkpoint that prove them.
-func ArchiveStatus() Operation[None, archive.Standing] {
-	return declare[archive.Standing]("/archive", SocketUser, noInput())
+func ArchiveStatus() Operation[None, archive.State] {
+	return declare[archive.State]("/archive", SocketUser, noInput())
 }
 
 // ArchiveShard writes the shard numbered From.

@@ -116,7 +116,7 @@ func (op *route) register(s *Server, serve func(http.ResponseWriter, *http.Reque
 
 // stream answers the administrator with a file of any length.
 func (s *Server) stream(w http.ResponseWriter, r *http.Request, write func(context.Context, io.Writer) (about any, err error)) {
-	w.Header().Set("Trailer", WholeTrailer+", "+errorTrailer)
+	w.Header().Set("Trailer", wholeTrailer+", "+errorTrailer)
 	to := &patient{ResponseWriter: w, ctx: r.Context(), control: http.NewResponseController(w)}
 	_ = to.control.SetWriteDeadline(time.Time{}) // before it begins there may be much to do
 	defer context.AfterFunc(r.Context(), func() { _ = to.control.SetWriteDeadline(time.Now()) })()
@@ -146,7 +146,7 @@ func (s *Server) stream(w http.ResponseWriter, r *http.Request, write func(conte
 			panic(http.ErrAbortHandler)
 		}
 		s.log.Info("admin download completed", "path", r.URL.Path)
-		w.Header().Set(WholeTrailer, string(b))
+		w.Header().Set(wholeTrailer, string(b))
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/peer/feature"
 	"xinqiao/exchange/internal/server"
 	"xinqiao/ledger"
@@ -106,7 +106,7 @@ func ReadDraft(dir string) (r ReplayRequest, err error) {
 type Replayed struct {
 	Decisions uint64               `json:"decisions"` // judged again
 	Flips     []Flip               `json:"flips"`     // those that come out otherwise, newest first
-	Unjudged  map[party.Gap]uint64 `json:"unjudged"`  // could not be judged, by why
+	Unjudged  map[local.Gap]uint64 `json:"unjudged"`  // could not be judged, by why
 	Next      string               `json:"next,omitempty"`
 }
 
@@ -252,20 +252,20 @@ type Refused struct {
 	Hint    string        `json:"hint,omitempty"`
 }
 
-// LapsingList is what the issuer of licences should look at.
-type LapsingList struct {
+// ExpiringList is what the issuer of licences should look at.
+type ExpiringList struct {
 	Licences []exchange.Lapsing `json:"licences"`
 	More     bool               `json:"more,omitempty"`
 }
 
-// StandingQuery selects an optional part of a snapshot. Only the first field that is set takes effect.
-type StandingQuery struct {
+// SnapshotQuery selects an optional part of a snapshot. Only the first field that is set takes effect.
+type SnapshotQuery struct {
 	Shares, Catalogue, Rules, Estates bool
 	// Uses adds what a change could break: this department's with Catalogue or Rules, and otherwise everybody's.
 	Uses bool
 }
 
-func (q *StandingQuery) params() params {
+func (q *SnapshotQuery) params() params {
 	return params{"shares": &q.Shares, "catalogue": &q.Catalogue, "rules": &q.Rules, "estates": &q.Estates,
 		"uses": &q.Uses}
 }

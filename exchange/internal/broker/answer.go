@@ -6,8 +6,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/fair"
-	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/tracing"
 	"xinqiao/ledger"
 )
@@ -30,7 +30,7 @@ func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) (_ 
 	x.withinShare = fair.IsWithinShare(ctx)
 	ctx = x.follow(ctx)
 	defer func() { x.logAnswer(ctx, err) }()
-	defer b.cfg.ObserveAnswer.start(from, b.party.Clock)(&err)
+	defer b.cfg.ObserveAnswer.start(from, b.member.Clock)(&err)
 	if err := x.authenticate(ctx); err != nil { // 3. check the signature, audience and expiry
 		return nil, err
 	}
@@ -39,15 +39,15 @@ func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) (_ 
 		return reply, err
 	}
 	return retryIfStale(func() ([]byte, error) {
-		decision, err := x.decide(ctx) // 4. evaluate the policy against the ledger's facts
+		decided, err := x.decide(ctx) // 4. evaluate the policy against the ledger's facts
 		if err != nil {
 			return nil, err
 		}
-		result, err := x.fetch(ctx, decision) // 5. if permitted, read the source and select the permitted fields
+		result, err := x.fetch(ctx, decided) // 5. if permitted, read the source and select the permitted fields
 		if err != nil {
 			return nil, err
 		}
-		prepared, err := x.prepare(decision, result) // 6. sign, encrypt and store the response and its entry
+		prepared, err := x.prepare(decided, result) // 6. sign, encrypt and store the response and its entry
 		if err != nil {
 			return nil, err
 		}
@@ -56,7 +56,7 @@ func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) (_ 
 		}
 		reply, err := x.release(ctx, prepared) // 8. release the response against the ledger's receipt
 		if err == nil {
-			b.cfg.Observe(decision.Allow, prepared.signedAt.Sub(decision.at), b.party.Clock().Sub(prepared.signedAt))
+			b.cfg.Observe(decided.Allow, prepared.signedAt.Sub(decided.at), b.member.Clock().Sub(prepared.signedAt))
 		}
 		return reply, err
 	})
@@ -70,7 +70,7 @@ type incoming struct {
 	digest gm.Digest // of msg
 
 	// authenticate sets these. If rejection is not nil, nothing in req can be trusted.
-	req       grounds.Request
+	req       decision.Request
 	rejection *exchange.Reason
 
 	withinShare bool      // the requester says that the calling system has not used up its share of denials
@@ -82,5 +82,5 @@ type incoming struct {
 }
 
 func newIncoming(b *Broker, from exchange.Dept, msg []byte) *incoming {
-	return &incoming{Broker: b, from: from, msg: msg, digest: grounds.Digest(b.party.Engine, msg)}
+	return &incoming{Broker: b, from: from, msg: msg, digest: decision.Digest(b.member.Engine, msg)}
 }

@@ -6,13 +6,13 @@ import (
 
 	"xinqiao/crypto/envelope"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
 
-// decision is the policy's verdict on a request, with the inputs that led to it.
-type decision struct {
+// An evaluation is the policy's decision on a request, with the inputs that led to it.
+type evaluation struct {
 	policy.Decision
 	inputs    inputs
 	at        time.Time
@@ -21,17 +21,17 @@ type decision struct {
 
 // inputs are the ledger's facts with their versions, and the quota counters that only the holder keeps.
 type inputs struct {
-	grounds.Reading
+	decision.Reading
 	accounts accounts
-	holder   grounds.Party // if the request asks for a certificate
+	holder   decision.Party // if the request asks for a certificate
 }
 
 // decide is step 4. It evaluates the policy. Inputs that cannot be read lead to a denial, unless a retry may succeed.
-func (x *incoming) decide(ctx context.Context) (decision, error) {
-	d := decision{at: x.party.Clock()}
+func (x *incoming) decide(ctx context.Context) (evaluation, error) {
+	d := evaluation{at: x.member.Clock()}
 	if x.rejection != nil {
 		d.Reasons = []exchange.Reason{*x.rejection}
-		if sender, err := x.party.Member(ctx, x.from); err == nil {
+		if sender, err := x.member.Member(ctx, x.from); err == nil {
 			d.inputs.EncCert = sender.Certs.Enc // so that it can read the detail
 		}
 		return d, nil
@@ -43,7 +43,7 @@ func (x *incoming) decide(ctx context.Context) (decision, error) {
 	verdict := policy.Decide(in.Facts) // unused if err is not nil
 	// Step 7 catches a permit that is based on outdated facts, but not a denial. So catch up before denying.
 	if err != nil || !verdict.Allow {
-		if err := x.party.Sync(ctx); err != nil {
+		if err := x.member.Sync(ctx); err != nil {
 			return d, err
 		}
 		in, err = x.readInputs(ctx, x.req)
@@ -56,7 +56,7 @@ func (x *incoming) decide(ctx context.Context) (decision, error) {
 	case exchange.Is(err, exchange.Unavailable):
 		return d, err
 	case err != nil:
-		x.party.Log.Error("request denied: failed to read its decision inputs", "err", err, x.trace.Attr())
+		x.member.Log.Error("request denied: failed to read its decision inputs", "err", err, x.trace.Attr())
 		d.inputs.EncCert, d.Reasons = in.EncCert, []exchange.Reason{{Code: exchange.DenyUndetermined}}
 		return d, nil
 	case verdict.Allow && x.req.Watch: // a subscription releases nothing now; Admit in watch.go expects this error
@@ -65,7 +65,7 @@ func (x *incoming) decide(ctx context.Context) (decision, error) {
 	}
 	d.Decision, d.inputs = verdict, in
 	if d.Allow {
-		if d.recipient, err = x.party.Recipient(x.from, in.EncCert); err != nil {
+		if d.recipient, err = x.member.Recipient(x.from, in.EncCert); err != nil {
 			d.Allow, d.Reasons = false, x.fault(exchange.DenyMember, "cannot encrypt for the requester", err).reasons
 		}
 	}
@@ -84,12 +84,12 @@ func (x *incoming) unlessMoved(ctx context.Context, in inputs, permit policy.Dec
 }
 
 // readInputs reads the facts from one consistent view of the ledger, and adds this holder's quota counters.
-func (b *Broker) readInputs(ctx context.Context, q grounds.Request) (r inputs, err error) {
+func (b *Broker) readInputs(ctx context.Context, q decision.Request) (r inputs, err error) {
 	var rules, restrictions *ledger.Fact
-	err = b.party.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+	err = b.member.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		rules = v.Fact(ledger.FactRules, string(q.Holder))
 		restrictions = v.Fact(ledger.FactRestrictions, string(q.Requester))
-		r.Reading, err = b.party.Reader.Read(v, q)
+		r.Reading, err = b.member.Reader.Read(v, q)
 		return err
 	})
 	if err != nil {
@@ -101,12 +101,12 @@ func (b *Broker) readInputs(ctx context.Context, q grounds.Request) (r inputs, e
 		return r, err
 	}
 	if own := r.Record.Request; own != nil && own.Certificate != nil { // its terms are part of the proof
-		r.Facts.Own.Proven = r.Facts.Own.Proven && certifiable(q, r.Item, *own.Certificate, b.party.Clock())
-		if r.holder, err = b.party.Member(ctx, q.Holder); err != nil {
+		r.Facts.Own.Proven = r.Facts.Own.Proven && certifiable(q, r.Item, *own.Certificate, b.member.Clock())
+		if r.holder, err = b.member.Member(ctx, q.Holder); err != nil {
 			return r, err
 		}
 	}
-	r.Facts.Signing = q.Signing(b.party.Engine)
+	r.Facts.Signing = q.Signing(b.member.Engine)
 	if q.Admission != nil { // a match was counted at its admission; the ledger still counts the duty's reads
 		r.Facts = withoutQuotas(r.Facts)
 		return r, nil

@@ -13,7 +13,7 @@ import (
 )
 
 // fetch is step 5. It reads the holder's source, which opens only for the permit of an allowing decision.
-func (x *incoming) fetch(ctx context.Context, d decision) (result, error) {
+func (x *incoming) fetch(ctx context.Context, d evaluation) (result, error) {
 	permit, ok := d.Permit()
 	if !ok {
 		return denial(d.Reasons...), nil
@@ -32,7 +32,7 @@ func (x *incoming) fetch(ctx context.Context, d decision) (result, error) {
 	r.load = q.origin.Load
 	r.dataTime, r.suspended = q.dataTime, q.suspended
 	if r.outcome == exchange.Allowed {
-		x.party.Crash("holder-after-fetch")
+		x.member.Crash("holder-after-fetch")
 	}
 	return r, err
 }
@@ -58,7 +58,7 @@ func readerFor(q *sourceQuery) reader {
 // sourceQuery is a permitted request, as the readers see it.
 type sourceQuery struct {
 	*incoming
-	decision *decision
+	decision *evaluation
 	permit   policy.Permit
 	item     exchange.CatalogueItem
 	dataTime int64
@@ -86,5 +86,5 @@ func (q *sourceQuery) checkComplete() error {
 // isRequested reports whether this department issued a material about the requested subject and item. The requester
 // checks this too, but by then it would already have somebody else's record.
 func (q *sourceQuery) isRequested(m *material.Material, head material.Head) bool {
-	return head.Item == q.req.Item && head.Issuer == q.party.Self && m.About(q.party.Engine, q.req.Subject)
+	return head.Item == q.req.Item && head.Issuer == q.member.Self && m.About(q.member.Engine, q.req.Subject)
 }

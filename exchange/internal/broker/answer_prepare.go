@@ -7,8 +7,8 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -16,7 +16,7 @@ import (
 
 // prepare is step 6. It builds the response and its ledger entry, and makes both durable. Nothing is appended before
 // that, so an entry never refers to a response or a detail that a crash has lost.
-func (x *incoming) prepare(d decision, r result) (p prepared, err error) {
+func (x *incoming) prepare(d evaluation, r result) (p prepared, err error) {
 	if r.outcome == exchange.Refused && !r.usesQuota.hasGuesses() { // guesses have their own quota
 		if err := x.countDenial(x.from, x.digest, x.withinShare); err != nil {
 			return p, err
@@ -41,19 +41,20 @@ func (x *incoming) prepare(d decision, r result) (p prepared, err error) {
 			return p, err
 		}
 	}
-	p.signedAt = x.party.Clock()
+	p.signedAt = x.member.Clock()
 	return p, x.save(p, d, r, tableIndex)
 }
 
 // buildResponse signs the result, bound to the request and the entry's ID. It encrypts all but a denial.
-func (x *incoming) buildResponse(entry ledger.ID, d decision, r result) (p prepared, err error) {
-	_, key, err := x.party.Signer(opAnswer)
+func (x *incoming) buildResponse(entry ledger.ID, d evaluation, r result) (p prepared, err error) {
+	_, key, err := x.member.Signer(opAnswer)
 	if err != nil {
 		return p, err
 	}
 	c := r.content
-	resp := grounds.Response{Suite: gm.Suite, Request: x.digest, Entry: entry, Holder: x.party.Self, Requester: x.from,
-		Outcome: r.outcome, Reasons: r.reasons, Retain: r.retain, AsOf: d.at.UnixMilli(), DataTime: r.dataTime,
+	resp := decision.Response{Suite: gm.Suite, Request: x.digest, Entry: entry, Holder: x.member.Self,
+		Requester: x.from,
+		Outcome:   r.outcome, Reasons: r.reasons, Retain: r.retain, AsOf: d.at.UnixMilli(), DataTime: r.dataTime,
 		Presentation: c.record, List: c.list, Admitted: c.admitted}
 	if c.table != nil {
 		resp.Table = c.table.File.String()
@@ -64,25 +65,25 @@ func (x *incoming) buildResponse(entry ledger.ID, d decision, r result) (p prepa
 	if resp.Certificate, err = x.certifyRecord(d, resp); err != nil {
 		return p, err
 	}
-	msg, err := party.Sign(key, domainResponse, resp)
+	msg, err := local.Sign(key, domainResponse, resp)
 	if err != nil {
 		return p, err
 	}
 	if r.outcome == exchange.Refused {
 		return prepared{Request: x.digest, Denial: msg}, nil
 	}
-	sealed, err := x.party.SealResponse(d.recipient, sealContext(x.digest, entry), msg)
+	sealed, err := x.member.SealResponse(d.recipient, sealContext(x.digest, entry), msg)
 	return prepared{Request: x.digest, Sealed: sealed, Gate: d.inputs.Gate,
 		Terms: &responseTerms{Material: c.material, Retain: r.retain, Licences: c.licences, Suspended: r.suspended}}, err
 }
 
 // addEntry adds the ledger entry, which every member can read, and its encrypted detail. The entry contains the hashes
 // of the request, the response and the detail, and identifies the subject only by tags (keyed hashes).
-func (x *incoming) addEntry(p *prepared, id ledger.ID, d decision, r result) (err error) {
-	access := ledger.Access{Holder: x.party.Self, Requester: x.from, Class: grounds.Unread, Outcome: r.outcome,
+func (x *incoming) addEntry(p *prepared, id ledger.ID, d evaluation, r result) (err error) {
+	access := ledger.Access{Holder: x.member.Self, Requester: x.from, Class: decision.Unread, Outcome: r.outcome,
 		Basis: d.inputs.Basis, Request: x.digest, Epoch: ledger.Epoch(d.at), Corrects: x.staleEntry}
 	if p.Sealed != nil {
-		access.Response, access.Size = x.party.Engine.Sum(p.Sealed), ledger.SizeBucket(len(p.Sealed))
+		access.Response, access.Size = x.member.Engine.Sum(p.Sealed), ledger.SizeBucket(len(p.Sealed))
 	}
 	var detail ledger.Body
 	// No field of a rejected request is copied, so its class stays Unread. Its text is arbitrary, and a tag for a
@@ -94,19 +95,19 @@ func (x *incoming) addEntry(p *prepared, id ledger.ID, d decision, r result) (er
 		}
 		detail = x.req.Detail()
 	}
-	detail.Salt, detail.Rule, detail.Reasons, detail.Request = party.Nonce(), d.Rule, r.reasons, x.msg
+	detail.Salt, detail.Rule, detail.Reasons, detail.Request = local.Nonce(), d.Rule, r.reasons, x.msg
 	// An auditor who re-evaluates the decision also needs the versions of the facts that have no slot in the basis.
 	detail.Beside, detail.Emergencies = d.inputs.Beside, d.inputs.Emergencies
 	detail.Load = r.load
-	raw, hash, err := detail.Encode(x.party.Engine)
+	raw, hash, err := detail.Encode(x.member.Engine)
 	if err != nil {
 		return err
 	}
 	access.Body = hash
-	if p.body, err = x.party.SealBody(x.from, d.inputs.EncCert, access.Epoch, id, raw); err != nil {
+	if p.body, err = x.member.SealBody(x.from, d.inputs.EncCert, access.Epoch, id, raw); err != nil {
 		return err
 	}
-	p.entry = ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAccess, ID: id, Author: x.party.Self,
+	p.entry = ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAccess, ID: id, Author: x.member.Self,
 		Origin: d.at.UnixMilli(), Access: &access}
 	p.Entry, err = p.entry.Encode()
 	return err
@@ -114,16 +115,16 @@ func (x *incoming) addEntry(p *prepared, id ledger.ID, d decision, r result) (er
 
 func (x *incoming) subjectTag(outcome exchange.Outcome) (ledger.Tag, error) {
 	if x.req.Deferral != nil { // the subject is notified later, and must not find the entry before then
-		return x.party.OneOffTag(x.req.Epoch, x.from, x.req.ID)
+		return x.member.OneOffTag(x.req.Epoch, x.from, x.req.ID)
 	}
 	// Anybody can provoke a denial, so its tag must not link to the subject's other entries.
-	return x.party.HolderTag(x.req.Epoch, x.req.Subject, outcome == exchange.Refused)
+	return x.member.HolderTag(x.req.Epoch, x.req.Subject, outcome == exchange.Refused)
 }
 
 // save commits the outbox record with all its effects in one transaction. The entry may still turn out stale, so
 // readers of these records check its status. save returns errStale if another request has used the remaining quota.
-func (x *incoming) save(p prepared, d decision, r result, tableIndex []records.Change) error {
-	x.party.Crash("holder-before-outbox")
+func (x *incoming) save(p prepared, d evaluation, r result, tableIndex []records.Change) error {
+	x.member.Crash("holder-before-outbox")
 	changes, unlock, err := x.charge(r.usesQuota, d, p.entry.ID)
 	defer unlock()
 	if err != nil {
@@ -139,7 +140,7 @@ func (x *incoming) save(p prepared, d decision, r result, tableIndex []records.C
 	}
 	changes = append(changes, x.tables.outbox.Set(x.outboxKey(), canon.MustMarshal(p)),
 		x.expiry.outbox.Set(records.Timer{At: outboxEnd(p.entry), Key: x.outboxKey()}),
-		x.party.Bodies.Set(party.BodyKey(p.entry.Author, p.entry.ID), p.body))
+		x.member.Bodies.Set(local.BodyKey(p.entry.Author, p.entry.ID), p.body))
 	if r.content.admitted && x.req.IsAdmission() {
 		upload, err := x.rolls.Admit(p.entry.ID, x.from, x.digest, x.req.Subject)
 		if err != nil {
@@ -156,6 +157,6 @@ func (x *incoming) save(p prepared, d decision, r result, tableIndex []records.C
 	if err := x.db.Commit(changes...); err != nil {
 		return fmt.Errorf("store the prepared response: %w", err)
 	}
-	x.party.Crash("holder-after-outbox")
+	x.member.Crash("holder-after-outbox")
 	return nil
 }

@@ -6,7 +6,7 @@ import (
 	"errors"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -17,21 +17,21 @@ import (
 //
 // The entry does not name its licences, so this node checks them as it appends. Other licences do not matter.
 func (x *incoming) record(ctx context.Context, p prepared) error {
-	unaffected := x.revalidator.unaffected(x.party.Self, p.Terms)
-	placed, err := ledger.AppendAccess(ctx, x.party.Ledger, p.entry, unaffected)
+	unaffected := x.revalidator.unaffected(x.member.Self, p.Terms)
+	placed, err := ledger.AppendAccess(ctx, x.member.Ledger, p.entry, unaffected)
 	if errors.Is(err, ledger.ErrStatusChanged) {
-		if err := x.party.Sync(ctx); err != nil { // a replica that is behind may lack an earlier attempt's entry
+		if err := x.member.Sync(ctx); err != nil { // a replica that is behind may lack an earlier attempt's entry
 			return err
 		}
-		placed, err = ledger.AppendAccess(ctx, x.party.Ledger, p.entry, unaffected)
+		placed, err = ledger.AppendAccess(ctx, x.member.Ledger, p.entry, unaffected)
 	}
 	if errors.Is(err, ledger.ErrStatusChanged) {
 		return cmp.Or(x.discard(p), errStale)
 	} else if err != nil {
-		return party.LedgerError(opAnswer, err)
+		return local.LedgerError(opAnswer, err)
 	}
-	x.party.Crash("holder-after-append")
-	if err := x.party.RefuseErased(opAnswer, x.party.Self, p.entry.ID); err != nil { // a retry after an erasure
+	x.member.Crash("holder-after-append")
+	if err := x.member.RefuseErased(opAnswer, x.member.Self, p.entry.ID); err != nil { // a retry after an erasure
 		return err
 	}
 	if placed.Result != ledger.Committed {
@@ -45,8 +45,8 @@ func (x *incoming) record(ctx context.Context, p prepared) error {
 // entry is never appended, even if its licence becomes valid again.
 func (x *incoming) discard(p prepared) error {
 	x.staleEntry = p.entry.Access.Corrects
-	key := party.BodyKey(x.party.Self, p.entry.ID)
-	return x.retention.end([][]byte{key}, x.tables.outbox.Set(x.outboxKey(), p.tombstone()), x.party.Bodies.Unset(key))
+	key := local.BodyKey(x.member.Self, p.entry.ID)
+	return x.retention.end([][]byte{key}, x.tables.outbox.Set(x.outboxKey(), p.tombstone()), x.member.Bodies.Unset(key))
 }
 
 // errStale means that a decision's inputs changed before its response was released. Steps 6, 7 and 8 can find this.

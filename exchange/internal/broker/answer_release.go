@@ -5,7 +5,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -16,13 +16,13 @@ func (x *incoming) release(ctx context.Context, p prepared) (_ []byte, err error
 	if p.Denial == nil {
 		out.Sealed, err = x.releaseData(ctx, p)
 	} else {
-		_, _, _, err = x.party.Ledger.Await(ctx, x.party.Self, p.entry.ID)
-		err = party.LedgerError(opAnswer, err)
+		_, _, _, err = x.member.Ledger.Await(ctx, x.member.Self, p.entry.ID)
+		err = local.LedgerError(opAnswer, err)
 	}
 	if err != nil {
 		return nil, err
 	}
-	x.party.Crash("holder-before-reply")
+	x.member.Crash("holder-before-reply")
 	x.released = &p
 	return canon.Marshal(out)
 }
@@ -30,9 +30,9 @@ func (x *incoming) release(ctx context.Context, p prepared) (_ []byte, err error
 // releaseData returns the encrypted response if the ledger accepts the entry's receipt for it: the receipt is for these
 // exact bytes and has not expired, and nothing that the decision depends on was withdrawn after the commit.
 func (x *incoming) releaseData(ctx context.Context, p prepared) ([]byte, error) {
-	receipt, err := x.party.Ledger.Receipt(ctx, p.entry.ID) // waits until this node has verified the entry
+	receipt, err := x.member.Ledger.Receipt(ctx, p.entry.ID) // waits until this node has verified the entry
 	if err != nil {
-		return nil, party.LedgerError(opAnswer, err)
+		return nil, local.LedgerError(opAnswer, err)
 	}
 	if p.Gate == ledger.Cosigned { // sensitive fields also wait until a quorum of departments has signed the ledger
 		if err := x.awaitCosigned(ctx, receipt); err != nil {
@@ -45,7 +45,7 @@ func (x *incoming) releaseData(ctx context.Context, p prepared) ([]byte, error) 
 		return nil, &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeReleaseLate, Op: opAnswer,
 			Msg: "the holder no longer has this response", Hint: "send a new request with a new key"}
 	}
-	switch err := x.revalidator.release(ctx, receipt, p.Gate, x.party.Engine.Sum(p.Sealed), x.req, p.Terms); {
+	switch err := x.revalidator.release(ctx, receipt, p.Gate, x.member.Engine.Sum(p.Sealed), x.req, p.Terms); {
 	case exchange.Is(err, exchange.Denied):
 		// The committed entry stays and counts as a read. The next entry refers to it, and shows the final outcome.
 		x.staleEntry = p.entry.ID
@@ -67,5 +67,5 @@ func (x *incoming) awaitCosigned(ctx context.Context, receipt ledger.Receipt) er
 		case <-ctx.Done():
 		}
 	}()
-	return x.party.Ledger.AwaitCosigned(ctx, receipt)
+	return x.member.Ledger.AwaitCosigned(ctx, receipt)
 }

@@ -21,7 +21,7 @@ func (x *incoming) resend(ctx context.Context) (reply []byte, done bool, err err
 			Msg: "the request's id was used for another request", Hint: "choose a new id for each request"}
 	}
 	if p.Denial == nil { // its entry may be committed already, and then nothing else would reveal a withdrawal
-		if err := x.party.CatchUp(ctx); err != nil {
+		if err := x.member.CatchUp(ctx); err != nil {
 			return nil, true, err
 		}
 	}

@@ -31,7 +31,7 @@ func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Questio
 	if err := x.sign(ctx); err != nil { // 2. sign and store the request
 		return none, err
 	}
-	defer b.cfg.ObserveAsk.start(q.Holder, b.party.Clock)(&err)
+	defer b.cfg.ObserveAsk.start(q.Holder, b.member.Clock)(&err)
 	reply, err := x.send(ctx) // 3 to 8 run at the holder, in Broker.Answer
 	if err != nil {
 		return none, err
@@ -42,7 +42,7 @@ func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Questio
 	}
 	answer, err := x.open(ctx, recorded) // 10. decrypt the response, and check its signatures and fields
 	if err != nil {
-		return none, errors.Join(err, b.db.Commit(recorded.keepDetail(b.party))) // as evidence against the holder
+		return none, errors.Join(err, b.db.Commit(recorded.keepDetail(b.member))) // as evidence against the holder
 	}
 	return x.store(ctx, recorded, answer) // 11. store the answer with its acknowledgement and the subject's notice
 }

@@ -57,7 +57,7 @@ func (x *outgoing) noteQuota(err error) {
 	if e.Code != exchange.CodeQuota {
 		return
 	}
-	wait, beyondShare := x.denialShares.Summarised(x.system, x.question.Holder, x.question.Authority, x.party.Clock())
+	wait, beyondShare := x.denialShares.Summarised(x.system, x.question.Holder, x.question.Authority, x.member.Clock())
 	e.RetryAfter = wait
 	if beyondShare {
 		x.cfg.Limits.Note(x.system, fair.SystemDenials)

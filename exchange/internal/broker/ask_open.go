@@ -10,19 +10,19 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/material"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/supply/licence"
 )
 
 // open is step 10. It decrypts the response, and checks that the holder has signed exactly the requested views.
 func (x *outgoing) open(ctx context.Context, r *recordedReply) (none answerRecord, _ error) {
-	holder, err := x.party.Member(ctx, r.req.Holder)
+	holder, err := x.member.Member(ctx, r.req.Holder)
 	if err != nil {
-		return none, party.LedgerError(opAsk, err)
+		return none, local.LedgerError(opAsk, err)
 	}
-	resp, err := r.decrypt(x.party, holder)
+	resp, err := r.decrypt(x.member, holder)
 	if err != nil {
 		return none, err
 	}
@@ -50,7 +50,7 @@ func (x *outgoing) open(ctx context.Context, r *recordedReply) (none answerRecor
 }
 
 // decrypt returns the response, if the holder has signed it. A denial is signed but not encrypted.
-func (r *recordedReply) decrypt(p *party.Party, holder grounds.Party) (resp grounds.Response, err error) {
+func (r *recordedReply) decrypt(p *local.Member, holder decision.Party) (resp decision.Response, err error) {
 	msg := r.reply.Denial
 	if r.reply.Sealed != nil {
 		if msg, err = p.UnsealResponse(sealContext(r.digest, r.entry.ID), r.reply.Sealed); err != nil {
@@ -65,7 +65,7 @@ func (r *recordedReply) decrypt(p *party.Party, holder grounds.Party) (resp grou
 }
 
 // checkResponse checks that the signed response agrees with the request, the entry and its detail.
-func (r *recordedReply) checkResponse(resp grounds.Response) error {
+func (r *recordedReply) checkResponse(resp decision.Response) error {
 	mismatch := func(msg string) error { return invalidReply(exchange.CodeBinding, msg, nil) }
 	denied := resp.Outcome == exchange.Refused
 	switch {
@@ -82,9 +82,10 @@ func (r *recordedReply) checkResponse(resp grounds.Response) error {
 }
 
 // takeContent verifies the response's table, list or record, and puts it into the answer.
-func (a *answerRecord) takeContent(b *Broker, holder grounds.Party, req grounds.Request, resp grounds.Response) error {
+func (a *answerRecord) takeContent(b *Broker, holder decision.Party, req decision.Request,
+	resp decision.Response) error {
 	want := material.Want{Item: req.Item, Subject: req.Subject, Views: req.Views, Issuer: req.Holder,
-		At: party.FromMillis(resp.AsOf)}
+		At: local.FromMillis(resp.AsOf)}
 	switch {
 	case resp.Table != "":
 		return a.takeTable(req, resp)
@@ -103,7 +104,7 @@ func (x *outgoing) checkLicences(ctx context.Context, shown []licence.Ref) error
 	}
 	status, _, err := x.licences.StatusOfAll(ctx, x.question.Holder, shown)
 	if err != nil || status == exchange.LicenceValid {
-		return party.LedgerError(opAsk, err)
+		return local.LedgerError(opAsk, err)
 	}
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeStale, Op: opAsk,
 		Msg:  "the ledger shows that the licence in the response is not valid; the response was discarded",
@@ -111,7 +112,7 @@ func (x *outgoing) checkLicences(ctx context.Context, shown []licence.Ref) error
 }
 
 // takeList verifies the list in a response and puts it into the answer.
-func (a *answerRecord) takeList(b *Broker, holder grounds.Party, l *material.List, w material.Want,
+func (a *answerRecord) takeList(b *Broker, holder decision.Party, l *material.List, w material.Want,
 	params exchange.Params) error {
 	cert, err := l.Cert()
 	if err != nil {
@@ -122,7 +123,7 @@ func (a *answerRecord) takeList(b *Broker, holder grounds.Party, l *material.Lis
 		return err
 	}
 	w.Cert = cert
-	verified, err := l.Verify(b.party.Engine, key, w, params,
+	verified, err := l.Verify(b.member.Engine, key, w, params,
 		func(p *material.Presentation, w material.Want) (material.Verified, error) {
 			return b.verifyMaterial(holder, p, w)
 		})
@@ -138,7 +139,7 @@ func (a *answerRecord) takeList(b *Broker, holder grounds.Party, l *material.Lis
 
 // verifyMaterial checks a record's disclosed fields against its issuer's signature. A material outlives the certificate
 // that it was issued under, unless that is revoked.
-func (b *Broker) verifyMaterial(issuer grounds.Party, p *material.Presentation, w material.Want) (
+func (b *Broker) verifyMaterial(issuer decision.Party, p *material.Presentation, w material.Want) (
 	material.Verified, error) {
 	head, err := p.Head()
 	if err != nil {
@@ -149,24 +150,24 @@ func (b *Broker) verifyMaterial(issuer grounds.Party, p *material.Presentation, 
 		return material.Verified{}, err
 	}
 	w.Cert = head.Cert
-	return p.Verify(b.party.Engine, key, w)
+	return p.Verify(b.member.Engine, key, w)
 }
 
 // issuerKey returns the key of the issuer's certificate with a fingerprint, for a material issued at a time.
-func (b *Broker) issuerKey(issuer grounds.Party, name exchange.Dept, cert gm.Digest, issued time.Time) (gm.PublicKey,
+func (b *Broker) issuerKey(issuer decision.Party, name exchange.Dept, cert gm.Digest, issued time.Time) (gm.PublicKey,
 	error) {
 	for i, pair := range issuer.Certs.Pairs() {
-		if b.party.Engine.Sum(pair.Sign) != cert {
+		if b.member.Engine.Sum(pair.Sign) != cert {
 			continue
 		}
-		dept, key, err := b.party.SigningCert(pair.Sign, b.party.Clock())
+		dept, key, err := b.member.SigningCert(pair.Sign, b.member.Clock())
 		if err != nil && i > 0 { // an earlier certificate, which has expired since
-			dept, key, err = b.party.SigningCert(pair.Sign, issued)
+			dept, key, err = b.member.SigningCert(pair.Sign, issued)
 		}
 		if err != nil || dept != string(name) {
-			return gm.PublicKey{}, errors.Join(party.ErrCertificate, err)
+			return gm.PublicKey{}, errors.Join(local.ErrCertificate, err)
 		}
 		return key, nil
 	}
-	return gm.PublicKey{}, fmt.Errorf("%w: it does not belong to the issuer", party.ErrCertificate)
+	return gm.PublicKey{}, fmt.Errorf("%w: it does not belong to the issuer", local.ErrCertificate)
 }

@@ -6,8 +6,8 @@ import (
 	"errors"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy/catalogue"
 )
@@ -32,7 +32,7 @@ func (x *outgoing) resume(ctx context.Context) (answer exchange.Answer, done boo
 	case !found:
 		return answer, false, nil
 	case len(earlier.Request) == 0:
-		return answer, true, party.ErasedError(opAsk)
+		return answer, true, local.ErasedError(opAsk)
 	case earlier.Question != x.fingerprint:
 		return answer, true, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeConflict, Op: opAsk,
 			Msg: "the idempotency key was used for another request", Hint: "use a new key for each request"}
@@ -41,7 +41,7 @@ func (x *outgoing) resume(ctx context.Context) (answer exchange.Answer, done boo
 	answer, err = x.Answered(ctx, x.system, earlier.ID.String())
 	switch {
 	case errors.Is(err, errAwaitsDeletion):
-		return answer, true, party.ErasedError(opAsk)
+		return answer, true, local.ErasedError(opAsk)
 	case exchange.Is(err, exchange.NotFound):
 		return answer, false, nil // sent, but no answer was stored
 	}
@@ -63,17 +63,17 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 		return exchange.Answer{}, missing
 	}
 	if a.Answer.Outcome != exchange.Refused {
-		if err := b.party.CatchUp(ctx); err != nil {
+		if err := b.member.CatchUp(ctx); err != nil {
 			return exchange.Answer{}, err
 		}
 	}
-	if _, gone, err := b.party.Ledger.Erased(a.Author, a.Entry); err != nil {
+	if _, gone, err := b.member.Ledger.Erased(a.Author, a.Entry); err != nil {
 		return exchange.Answer{}, err
 	} else if gone {
 		missing.Err = errAwaitsDeletion
 		return exchange.Answer{}, missing
 	}
-	receipt, entry, err := b.party.Receipt(ctx, a.Author, a.Entry)
+	receipt, entry, err := b.member.Receipt(ctx, a.Author, a.Entry)
 	if err != nil {
 		return exchange.Answer{}, err
 	}
@@ -89,7 +89,7 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 			return exchange.Answer{}, missing
 		}
 	}
-	q, err := sentRequest(b.party, entry)
+	q, err := sentRequest(b.member, entry)
 	if err != nil {
 		return exchange.Answer{}, err
 	}
@@ -111,9 +111,9 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 
 // checkDelivered returns denial, unless the response is a material that an open case may still read, or its item has
 // moved to another holder.
-func checkDelivered(ctx context.Context, b *Broker, entry ledger.Entry, q grounds.Request, stored storedAnswer,
+func checkDelivered(ctx context.Context, b *Broker, entry ledger.Entry, q decision.Request, stored storedAnswer,
 	out *exchange.Answer, denial error) error {
-	moved, err := b.party.Successions(ctx)
+	moved, err := b.member.Successions(ctx)
 	inCase := false
 	if err == nil && b.consents.Custody != nil {
 		inCase, err = b.consents.Custody.Keeps(ctx, out.ID)
@@ -129,7 +129,7 @@ func checkDelivered(ctx context.Context, b *Broker, entry ledger.Entry, q ground
 
 // checkStillPermitted refuses a stored response once the facts or the catalogue no longer permit it, or its retention
 // period has ended. It updates the ledger position of the licences in out.
-func (b *Broker) checkStillPermitted(ctx context.Context, entry ledger.Entry, q grounds.Request, stored storedAnswer,
+func (b *Broker) checkStillPermitted(ctx context.Context, entry ledger.Entry, q decision.Request, stored storedAnswer,
 	out *exchange.Answer) error {
 	a := stored.Answer
 	slot, ok, err := b.revalidator.current(ctx, *entry.Access, q, responseTerms{Retain: a.Retain})
@@ -151,15 +151,15 @@ func checkContent(ctx context.Context, b *Broker, entry ledger.Entry, a answerRe
 	const op = "broker.Answered"
 	switch status, at, err := b.licences.StatusOfAll(ctx, a.Holder, a.licences()); {
 	case err != nil:
-		return party.LedgerError(op, err)
+		return local.LedgerError(op, err)
 	case status == "":
 		return withdrawnError(exchange.DenyWithdrawn, ledger.SlotStatus.String())
 	case status != exchange.LicenceValid:
 		return withdrawnError(exchange.DenyMaterial, string(status))
 	default:
-		out.Licence, out.Rows = validStanding(a.Licence, at), a.publicRows(at)
+		out.Licence, out.Rows = validStatus(a.Licence, at), a.publicRows(at)
 	}
-	if !b.party.Ledger.Now().Before(party.AddPeriod(party.FromMillis(entry.Origin), a.Retain)) {
+	if !b.member.Ledger.Now().Before(local.AddPeriod(local.FromMillis(entry.Origin), a.Retain)) {
 		return &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeReleaseLate, Op: op,
 			Msg: "the retention period of the response has ended", Hint: "send a new request with a new key"}
 	}
@@ -168,21 +168,21 @@ func checkContent(ctx context.Context, b *Broker, entry ledger.Entry, a answerRe
 
 // sentRequest returns the request of an access from its detail, which outlives the idempotency key. Without the
 // detail, as after an erasure a moment ago, it is the zero request, to which nothing is offered.
-func sentRequest(p *party.Party, entry ledger.Entry) (grounds.Request, error) {
+func sentRequest(p *local.Member, entry ledger.Entry) (decision.Request, error) {
 	body, _, err := p.BodyOf(entry)
-	q, _ := party.ReadUnverified(body.Request)
+	q, _ := local.ReadUnverified(body.Request)
 	return q, err
 }
 
 // checkStillOffered fails if the holder's catalogue no longer offers the views. A basis does not cover the catalogue.
-func (b *Broker) checkStillOffered(ctx context.Context, q grounds.Request) error {
+func (b *Broker) checkStillOffered(ctx context.Context, q decision.Request) error {
 	offered := false
-	if err := b.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		item, known := b.party.Reader.Holdings(v, q.Holder).Item(q.Item)
+	if err := b.member.Ledger.Read(ctx, func(v *ledger.View) error {
+		item, known := b.member.Reader.Holdings(v, q.Holder).Item(q.Item)
 		offered = known && catalogue.Offers(item, q.Subject.Kind, q.Purpose, q.Views)
 		return nil
 	}); err != nil {
-		return party.LedgerError("broker.Answered", err)
+		return local.LedgerError("broker.Answered", err)
 	}
 	if !offered {
 		return withdrawnError(exchange.DenyUnknownItem, "catalogue")

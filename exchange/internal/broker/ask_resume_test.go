@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger/store"
 )
 
@@ -66,7 +66,7 @@ func TestNoPieceAfterNarrowing(t *testing.T) {
 
 // writeWithoutHolder downloads from a holder that no longer knows the file, so a denial can only be the requester's.
 func writeWithoutHolder(w *world, file *Copy) error {
-	w.ok(w.sites[holder].store.Delete(store.KindNamed, party.BodyKey(holder, file.answer.Entry)))
+	w.ok(w.sites[holder].store.Delete(store.KindNamed, local.BodyKey(holder, file.answer.Entry)))
 	return file.WriteFrom(w.t.Context(), io.Discard, 0)
 }
 
@@ -75,13 +75,13 @@ func TestHolderCatchesUpBeforeItReleasesAgain(t *testing.T) {
 	t.Parallel()
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		a, _, part := w.withScan()
-		_, key, err := w.sites[asker].broker.party.Signer("test")
+		_, key, err := w.sites[asker].broker.member.Signer("test")
 		w.ok(err)
-		msg := must[[]byte](t)(party.Sign(key, grounds.DomainRequest, w.request(question(w.consent(5)))))
+		msg := must[[]byte](t)(local.Sign(key, decision.DomainRequest, w.request(question(w.consent(5)))))
 		b := w.sites[holder].broker
 		w.ok(second(b.Answer(t.Context(), asker, msg)))
 		w.ok(second(b.Answer(t.Context(), asker, msg)))
-		b.party.CatchUp = func(context.Context) error { return &exchange.Error{Kind: exchange.Unavailable} }
+		b.member.CatchUp = func(context.Context) error { return &exchange.Error{Kind: exchange.Unavailable} }
 		for name, err := range map[string]error{
 			"response": second(b.Answer(t.Context(), asker, msg)),
 			"chunk":    second(b.Piece(t.Context(), asker, w.pieceOf(a, part, 1))),

@@ -15,16 +15,16 @@ func (x *outgoing) send(ctx context.Context) (reply, error) {
 		return reply{}, err
 	}
 	defer place.Release()
-	x.party.Crash("requester-before-send")
-	raw, err := x.call(x.denialShares.Mark(ctx, x.system, x.question.Holder, x.party.Clock()))
+	x.member.Crash("requester-before-send")
+	raw, err := x.call(x.denialShares.Mark(ctx, x.system, x.question.Holder, x.member.Clock()))
 	if err != nil {
 		x.noteQuota(err)
 		return reply{}, x.holderError(err)
 	}
-	x.party.Crash("requester-after-reply")
+	x.member.Crash("requester-after-reply")
 	got, err := decodeReply(raw)
 	if got.Denial != nil {
-		x.denialShares.Recorded(x.system, x.question.Holder, x.party.Clock())
+		x.denialShares.Recorded(x.system, x.question.Holder, x.member.Clock())
 	}
 	return got, err
 }
@@ -32,7 +32,7 @@ func (x *outgoing) send(ctx context.Context) (reply, error) {
 // holderError converts a failed call to the holder into an error for the calling system.
 func (x *outgoing) holderError(err error) error {
 	if exchange.Is(err, exchange.Unavailable) { // a holder with an expired certificate looks like one that is down
-		err = cmp.Or(x.party.Ledger.CheckSigner(x.question.Holder), err)
+		err = cmp.Or(x.member.Ledger.CheckSigner(x.question.Holder), err)
 	}
 	if exchange.Is(err, exchange.Denied) || exchange.Is(err, exchange.NotFound) { // these count only with an entry
 		return invalidReply(exchange.CodeNotRecorded, "the holder claims an outcome that it has not recorded", err)

@@ -5,8 +5,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy/catalogue"
 )
@@ -14,7 +14,7 @@ import (
 // sign is step 2. The signed request is durable before it is sent, so a retry sends the same bytes and the holder
 // recognises them. Only a request that would expire on its way is signed again, with a new ID.
 func (x *outgoing) sign(ctx context.Context) (err error) {
-	if len(x.sent.Request) > 0 && !x.party.Clock().Add(grounds.ClockSkew).After(party.FromMillis(x.sent.Expires)) {
+	if len(x.sent.Request) > 0 && !x.member.Clock().Add(decision.ClockSkew).After(local.FromMillis(x.sent.Expires)) {
 		return nil
 	}
 	if x.sent, err = x.newRequest(ctx, x.question, x.fingerprint); err != nil {
@@ -30,8 +30,8 @@ func (x *outgoing) sign(ctx context.Context) (err error) {
 // newRequest builds and signs a request. Its hash will be on the ledger; the nonce keeps others from guessing its
 // content.
 func (b *Broker) newRequest(ctx context.Context, q exchange.Question, fingerprint gm.Digest) (storedRequest, error) {
-	var holder grounds.Party
-	err := b.party.Recheck(ctx, func() (err error) { // repeats a failed check once this node has caught up
+	var holder decision.Party
+	err := b.member.Recheck(ctx, func() (err error) { // repeats a failed check once this node has caught up
 		holder, err = b.findHolder(ctx, q)
 		return err
 	})
@@ -42,24 +42,24 @@ func (b *Broker) newRequest(ctx context.Context, q exchange.Question, fingerprin
 		return storedRequest{}, err
 	}
 	id := ledger.NewID()
-	cert, key, err := b.party.Signer(opAsk)
+	cert, key, err := b.member.Signer(opAsk)
 	if err != nil {
 		return storedRequest{}, err
 	}
-	now := b.party.Clock()
-	r := grounds.Request{
-		Suite: gm.Suite, Origin: b.party.Ledger.Origin(), Seen: b.party.Ledger.Size(), ID: id, Nonce: party.Nonce(),
-		Requester: b.party.Self, RequesterCert: cert, Holder: q.Holder,
-		HolderCert: b.party.Engine.Sum(holder.Certs.Sign),
+	now := b.member.Clock()
+	r := decision.Request{
+		Suite: gm.Suite, Origin: b.member.Ledger.Origin(), Seen: b.member.Ledger.Size(), ID: id, Nonce: local.Nonce(),
+		Requester: b.member.Self, RequesterCert: cert, Holder: q.Holder,
+		HolderCert: b.member.Engine.Sum(holder.Certs.Sign),
 		Item:       q.Item, Subject: q.Subject, SubjectName: q.SubjectName, Views: q.Views, Expect: q.Expect,
-		Params: q.Params, Purpose: q.Purpose, Matter: q.Matter, Case: grounds.CaseProof{Case: q.Case},
-		Epoch: ledger.Epoch(now), Issued: now.UnixMilli(), Expires: now.Add(party.RequestLife).UnixMilli(),
+		Params: q.Params, Purpose: q.Purpose, Matter: q.Matter, Case: decision.CaseProof{Case: q.Case},
+		Epoch: ledger.Epoch(now), Issued: now.UnixMilli(), Expires: now.Add(local.RequestLife).UnixMilli(),
 	}
 	if d := q.Deferral; d == nil {
-		r.Tag, err = b.party.RequesterTag(r.Epoch, q.Holder, q.Subject)
-	} else if err = b.party.CheckDeferral(ctx, q, now); err == nil { // the subject is to be notified later
-		r.Deferral = &grounds.Deferral{Reason: d.Reason, Until: d.Until.UnixMilli()}
-		r.Tag, err = b.party.OneOffTag(r.Epoch, r.Requester, r.ID)
+		r.Tag, err = b.member.RequesterTag(r.Epoch, q.Holder, q.Subject)
+	} else if err = b.member.CheckDeferral(ctx, q, now); err == nil { // the subject is to be notified later
+		r.Deferral = &decision.Deferral{Reason: d.Reason, Until: d.Until.UnixMilli()}
+		r.Tag, err = b.member.OneOffTag(r.Epoch, r.Requester, r.ID)
 	}
 	if err != nil {
 		return storedRequest{}, err
@@ -70,21 +70,21 @@ func (b *Broker) newRequest(ctx context.Context, q exchange.Question, fingerprin
 	if err := b.attachProofs(ctx, &r, q); err != nil {
 		return storedRequest{}, err
 	}
-	msg, err := party.Sign(key, grounds.DomainRequest, r)
+	msg, err := local.Sign(key, decision.DomainRequest, r)
 	return storedRequest{Question: fingerprint, ID: id, Request: msg, Expires: r.Expires}, err
 }
 
 // attachProofs adds the officers' roster entries, the legal basis and the case. The ledger has only their hashes,
 // against which the holder checks them. A request that lacks a proof is still sent, so that the attempt is denied and
 // recorded.
-func (b *Broker) attachProofs(ctx context.Context, r *grounds.Request, q exchange.Question) error {
+func (b *Broker) attachProofs(ctx context.Context, r *decision.Request, q exchange.Question) error {
 	const asOperator, asSupervisor = false, true
-	r.Operator = b.party.OperatorProof(q.Operator, asOperator)
+	r.Operator = b.member.OperatorProof(q.Operator, asOperator)
 	if q.Unit != "" && r.Operator.Unit != q.Unit { // a unit's system gets no proof for another unit's operator
-		r.Operator = grounds.OperatorProof{Operator: q.Operator, Unit: q.Unit}
+		r.Operator = decision.OperatorProof{Operator: q.Operator, Unit: q.Unit}
 	}
 	if q.Supervisor != "" {
-		r.Supervisor = new(b.party.OperatorProof(q.Supervisor, asSupervisor))
+		r.Supervisor = new(b.member.OperatorProof(q.Supervisor, asSupervisor))
 	}
 	if err := b.consents.AttachAuthority(ctx, r, q); err != nil {
 		return err
@@ -96,24 +96,24 @@ func (b *Broker) attachProofs(ctx context.Context, r *grounds.Request, q exchang
 }
 
 // findHolder returns the holder's membership, if its catalogue offers the item. These mistakes are not recorded.
-func (b *Broker) findHolder(ctx context.Context, q exchange.Question) (grounds.Party, error) {
-	if q.Holder == b.party.Self {
-		return grounds.Party{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/holder",
+func (b *Broker) findHolder(ctx context.Context, q exchange.Question) (decision.Party, error) {
+	if q.Holder == b.member.Self {
+		return decision.Party{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/holder",
 			Op: opAsk, Msg: "the holder is this department itself",
 			Hint: "read your own records from your own systems"}
 	}
-	var holder grounds.Party
+	var holder decision.Party
 	var item exchange.CatalogueItem
 	itemKnown := false
 	successor := q.Holder
-	err := b.party.Ledger.Read(ctx, func(v *ledger.View) (err error) {
-		if err := b.party.RequireBootstrapped(opAsk, v); err != nil {
+	err := b.member.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+		if err := b.member.RequireBootstrapped(opAsk, v); err != nil {
 			return err
 		}
-		if holder, err = grounds.ReadParty(v, q.Holder); err != nil || holder.Member == nil {
+		if holder, err = decision.ReadParty(v, q.Holder); err != nil || holder.Member == nil {
 			return err
 		}
-		item, itemKnown = b.party.Reader.Holdings(v, q.Holder).Item(q.Item)
+		item, itemKnown = b.member.Reader.Holdings(v, q.Holder).Item(q.Item)
 		if !itemKnown {
 			successor = v.Successions().Holder(q.Holder, q.Item)
 		}
@@ -121,7 +121,7 @@ func (b *Broker) findHolder(ctx context.Context, q exchange.Question) (grounds.P
 	})
 	switch {
 	case err != nil:
-		return holder, party.LedgerError(opAsk, err)
+		return holder, local.LedgerError(opAsk, err)
 	case !itemKnown && successor != q.Holder:
 		return holder, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownItem, Pointer: "/holder",
 			Op: opAsk, Msg: "the item has moved to " + string(successor),

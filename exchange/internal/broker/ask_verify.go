@@ -8,15 +8,15 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
 // recordedReply is a holder's reply with its request, and with its entry from this node's own replica.
 type recordedReply struct {
 	reply  reply
-	req    grounds.Request
+	req    decision.Request
 	digest gm.Digest // of the signed request
 
 	index  uint64      // the entry's position
@@ -29,34 +29,34 @@ type recordedReply struct {
 // verify is step 9. A holder that responds without recording, or records something else, is caught here, while the
 // response is still encrypted.
 func (x *outgoing) verify(ctx context.Context, got reply) (_ *recordedReply, err error) {
-	r := &recordedReply{reply: got, digest: grounds.Digest(x.party.Engine, x.sent.Request)}
-	if r.req, err = party.ReadUnverified(x.sent.Request); err != nil {
+	r := &recordedReply{reply: got, digest: decision.Digest(x.member.Engine, x.sent.Request)}
+	if r.req, err = local.ReadUnverified(x.sent.Request); err != nil {
 		return nil, fmt.Errorf("the request that was sent: %w", err)
 	}
 	within, cancel := context.WithTimeout(ctx, x.cfg.AnswerWithin)
 	defer cancel()
-	r.index, r.leaf, r.entry, err = x.party.Ledger.Await(within, x.question.Holder, got.Entry)
+	r.index, r.leaf, r.entry, err = x.member.Ledger.Await(within, x.question.Holder, got.Entry)
 	if errors.Is(err, context.DeadlineExceeded) {
 		return nil, &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeNotRecorded, Op: opAsk,
 			Msg:  "the holder responded, but this node's ledger lacks the entry so far; the response was not decrypted",
 			Hint: "retry with the same idempotency key", Err: err}
 	} else if err != nil {
-		return nil, party.LedgerError(opAsk, err)
+		return nil, local.LedgerError(opAsk, err)
 	}
-	if err := r.checkEntry(x.party); err != nil {
+	if err := r.checkEntry(x.member); err != nil {
 		return nil, err
 	}
 	if err := x.checkNotWithdrawn(ctx, r); err != nil {
 		return nil, err
 	}
-	if err := x.party.RefuseErased(opAsk, r.entry.Author, r.entry.ID); err != nil {
+	if err := x.member.RefuseErased(opAsk, r.entry.Author, r.entry.ID); err != nil {
 		return nil, err
 	}
-	return r, r.checkDetail(x.party, x.sent.Request)
+	return r, r.checkDetail(x.member, x.sent.Request)
 }
 
 // checkEntry checks that the entry describes exactly this request and this reply.
-func (r *recordedReply) checkEntry(p *party.Party) error {
+func (r *recordedReply) checkEntry(p *local.Member) error {
 	mismatch := func(msg string) error { return invalidReply(exchange.CodeBinding, msg, nil) }
 	a, sealed, denied := r.entry.Access, r.reply.Sealed, r.reply.Denial != nil
 	switch {
@@ -80,7 +80,7 @@ func (r *recordedReply) checkEntry(p *party.Party) error {
 
 // hasBasisOf reports whether an access has the request's legal basis and case. Otherwise the ledger has counted the
 // read against another consent.
-func hasBasisOf(a *ledger.Access, req grounds.Request) bool {
+func hasBasisOf(a *ledger.Access, req decision.Request) bool {
 	return req.Authority != nil && a.Basis.At(ledger.SlotAuthority).Key == req.Authority.Key &&
 		a.Basis.At(ledger.SlotCase).Key == req.Case.Key
 }
@@ -105,7 +105,7 @@ func (x *outgoing) checkNotWithdrawn(ctx context.Context, r *recordedReply) erro
 
 // checkDetail decrypts the detail, and checks it against the entry's hash and the signed request. So the holder cannot
 // show auditors another subject, field or operator than the request had.
-func (r *recordedReply) checkDetail(p *party.Party, signedRequest []byte) error {
+func (r *recordedReply) checkDetail(p *local.Member, signedRequest []byte) error {
 	detail, raw, hash, err := p.UnsealBody(r.entry.ID, r.reply.Body)
 	if err != nil {
 		return invalidReply(exchange.CodeEnvelope, "cannot decrypt the entry's detail", err)

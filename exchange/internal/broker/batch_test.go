@@ -9,8 +9,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/ledger/merkle"
 )
@@ -42,15 +42,15 @@ func TestBatchSignatures(t *testing.T) {
 			w.wantCodes(codesIn(must[exchange.Answer](t)(w.askWith(key, q)).Reasons), want...)
 		}
 		first, second := keys.signBatch(w, q, w.now())
-		for name, change := range map[string]func(*grounds.Request){
-			"another case":     func(r *grounds.Request) { r.Case.Case += "-2" },
-			"another salt":     func(r *grounds.Request) { r.Batch.Salt[0]++ },
-			"another index":    func(r *grounds.Request) { r.Batch.Index++ },
-			"no path":          func(r *grounds.Request) { r.Batch.Path = nil },
-			"no proof":         func(r *grounds.Request) { r.Batch = nil },
-			"a later time":     func(r *grounds.Request) { r.Operator.SignedAt++ },
-			"a supervisor too": func(r *grounds.Request) { r.Supervisor = &grounds.OperatorProof{Operator: boss} },
-			"another root": func(r *grounds.Request) {
+		for name, change := range map[string]func(*decision.Request){
+			"another case":     func(r *decision.Request) { r.Case.Case += "-2" },
+			"another salt":     func(r *decision.Request) { r.Batch.Salt[0]++ },
+			"another index":    func(r *decision.Request) { r.Batch.Index++ },
+			"no path":          func(r *decision.Request) { r.Batch.Path = nil },
+			"no proof":         func(r *decision.Request) { r.Batch = nil },
+			"a later time":     func(r *decision.Request) { r.Operator.SignedAt++ },
+			"a supervisor too": func(r *decision.Request) { r.Supervisor = &decision.OperatorProof{Operator: boss} },
+			"another root": func(r *decision.Request) {
 				r.Batch.Size, r.Batch.Path, r.Batch.Root = 1, nil, second.Batch.Path[0]
 			},
 		} {
@@ -84,10 +84,10 @@ func TestBatchSignatures(t *testing.T) {
 
 // answersSigned has the holder answer a request that sign has signed and change has then altered.
 func answersSigned(sign func(pens, *world, exchange.Question) exchange.Question,
-	change func(*grounds.Request)) func(*world) {
+	change func(*decision.Request)) func(*world) {
 	return func(w *world) {
 		keys := w.handOut()
-		w.invents(func(r *grounds.Request) *keyring.Keyring {
+		w.invents(func(r *decision.Request) *keyring.Keyring {
 			*r = w.request(sign(keys, w, r.Question()))
 			change(r)
 			return w.members[asker].keys
@@ -105,10 +105,10 @@ func signInBatch(keys pens, w *world, q exchange.Question) exchange.Question {
 }
 
 // invents has the holder's node answer another request than the one that came, which it made up.
-func (w *world) invents(change func(q *grounds.Request) (by *keyring.Keyring)) {
+func (w *world) invents(change func(q *decision.Request) (by *keyring.Keyring)) {
 	w.ask = func(ctx context.Context, _, _ exchange.Dept, msg []byte) ([]byte, error) {
-		q := must[grounds.Request](w.t)(party.ReadUnverified(msg))
+		q := must[decision.Request](w.t)(local.ReadUnverified(msg))
 		by := change(&q)
-		return lie{}.answer(ctx, w, must[[]byte](w.t)(party.Sign(by, grounds.DomainRequest, q)))
+		return lie{}.answer(ctx, w, must[[]byte](w.t)(local.Sign(by, decision.DomainRequest, q)))
 	}
 }

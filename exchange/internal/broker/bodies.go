@@ -6,7 +6,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -15,8 +15,8 @@ import (
 // is needed for as long, also to erase that. A requester that never got the answer has no detail,
 // and has its own signed request all the same.
 func (b *Broker) Holds(access ledger.Entry) (bool, error) {
-	sealed, known, err := b.party.Bodies.Get(party.BodyKey(access.Author, access.ID))
-	involved := access.Author == b.party.Self || access.Access.Requester == b.party.Self
+	sealed, known, err := b.member.Bodies.Get(local.BodyKey(access.Author, access.ID))
+	involved := access.Author == b.member.Self || access.Access.Requester == b.member.Self
 	return len(sealed) > 0 || involved && !known, err
 }
 
@@ -25,17 +25,17 @@ func (b *Broker) Holds(access ledger.Entry) (bool, error) {
 // is rebuilt. One that does not open is left out: the ledger row stays,
 // without its detail.
 func (b *Broker) Reopen(author exchange.Dept, entry ledger.ID) {
-	sealed, ok, err := b.party.SealedBody(author, entry)
+	sealed, ok, err := b.member.SealedBody(author, entry)
 	if err != nil || !ok {
 		return
 	}
 	var d ledger.Body
-	raw, err := b.party.RawBody(entry, sealed)
+	raw, err := b.member.RawBody(entry, sealed)
 	if err == nil {
 		d, err = ledger.ReadBody(raw)
 	}
 	if err != nil {
-		b.party.Log.Warn("failed to decrypt a stored detail", "entry", entry.String(), "err", err)
+		b.member.Log.Warn("failed to decrypt a stored detail", "entry", entry.String(), "err", err)
 		return
 	}
 	b.indexDetail(author, entry, d, "")
@@ -57,10 +57,10 @@ const ackEvery = 500 * time.Millisecond
 // AcknowledgeLoop appends, in batches, that this department has opened answers,
 // until ctx ends. What is not appended stays queued.
 func (b *Broker) AcknowledgeLoop(ctx context.Context) {
-	var pace ackPace
-	b.queues.acks.Every(ctx, b.party.Log, ackEvery, "acknowledgements wait", func(ctx context.Context) error {
+	var pace ackSchedule
+	b.queues.acks.Every(ctx, b.member.Log, ackEvery, "acknowledgements wait", func(ctx context.Context) error {
 		waiting, err := b.queues.acks.Len()
-		if err != nil || !pace.allow(b.party.Clock(), waiting) {
+		if err != nil || !pace.allow(b.member.Clock(), waiting) {
 			return err
 		}
 		return b.acknowledge(ctx)
@@ -74,15 +74,15 @@ func (b *Broker) acknowledge(ctx context.Context) error {
 		for _, job := range batch {
 			ack.Entries, done = append(ack.Entries, ledger.ID(job.Key)), append(done, b.queues.acks.Done(job.Key))
 		}
-		return b.appendAck(ctx, "broker.acknowledge", ack, b.party.Clock(), done...)
+		return b.appendAck(ctx, "broker.acknowledge", ack, b.member.Clock(), done...)
 	})
 }
 
 // appendAck records an acknowledgement or a disposal certificate on the ledger, and then commits done.
 func (b *Broker) appendAck(ctx context.Context, op string, ack ledger.Ack, at time.Time, done ...records.Change) error {
 	id := ledger.NewID()
-	e := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAck, ID: id, Author: b.party.Self, Origin: at.UnixMilli(), Ack: &ack}
-	if err := b.party.Append(ctx, op, e); err != nil {
+	e := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAck, ID: id, Author: b.member.Self, Origin: at.UnixMilli(), Ack: &ack}
+	if err := b.member.Append(ctx, op, e); err != nil {
 		return err
 	}
 	return b.db.Commit(done...)
@@ -90,15 +90,15 @@ func (b *Broker) appendAck(ctx context.Context, op string, ack ledger.Ack, at ti
 
 // detailRecovered indexes a recovered detail, or deletes it again if it was erased in the meantime.
 func (b *Broker) detailRecovered(holder exchange.Dept, entry ledger.ID) {
-	if _, erased, err := b.party.Ledger.Erased(holder, entry); erased && err == nil {
+	if _, erased, err := b.member.Ledger.Erased(holder, entry); erased && err == nil {
 		b.Erase(holder, entry)
 		return
 	}
 	b.Reopen(holder, entry)
-	if holder != b.party.Self {
+	if holder != b.member.Self {
 		return
 	}
 	if err := recount(b, entry); err != nil {
-		b.party.Log.Warn("failed to count a recovered access", "entry", entry.String(), "err", err)
+		b.member.Log.Warn("failed to count a recovered access", "entry", entry.String(), "err", err)
 	}
 }

@@ -6,17 +6,17 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
 // detail returns an access of the holder's and what a party has of it.
 func (w *world) detail(at exchange.Dept, id ledger.ID) (*ledger.Access, ledger.Body) {
 	w.t.Helper()
-	_, e, err := w.sites[at].broker.party.Access(holder, id)
+	_, e, err := w.sites[at].broker.member.Access(holder, id)
 	w.ok(err)
-	raw, ok, err := w.sites[at].broker.party.Body(holder, id)
+	raw, ok, err := w.sites[at].broker.member.Body(holder, id)
 	if err != nil || !ok {
 		w.t.Fatalf("%s has the detail: %v, %v", at, ok, err)
 	}
@@ -29,7 +29,7 @@ func (w *world) detail(at exchange.Dept, id ledger.ID) (*ledger.Access, ledger.B
 func (w *world) signedBy(dept exchange.Dept) func(gm.Digest, string, []byte, gm.Signature) error {
 	return func(cert gm.Digest, domain string, body []byte, sig gm.Signature) error {
 		if m := w.members[dept]; cert != w.engine.Sum(m.sign) || !w.engine.Verify(m.keys.SignPublic(), gm.Preimage(domain, body), sig) {
-			return party.ErrSignature
+			return local.ErrSignature
 		}
 		return nil
 	}
@@ -44,16 +44,16 @@ func TestAsked(t *testing.T) {
 			must[exchange.Answer](t)(w.askWith("k"+q.Authority, q))
 			all := w.accesses(holder)
 			a, d := w.detail(holder, all[len(all)-1].id)
-			if err := grounds.Asked(w.engine, origin, a, d, w.signedBy(asker)); err != nil {
+			if err := decision.Asked(w.engine, origin, a, d, w.signedBy(asker)); err != nil {
 				t.Errorf("%v: %v", a.Outcome, err)
 			}
-			sent := must[grounds.Request](t)(party.ReadUnverified(d.Request))
-			resent := func(by exchange.Dept, change func(*grounds.Request)) func(*ledger.Access, *ledger.Body) {
+			sent := must[decision.Request](t)(local.ReadUnverified(d.Request))
+			resent := func(by exchange.Dept, change func(*decision.Request)) func(*ledger.Access, *ledger.Body) {
 				return func(a *ledger.Access, d *ledger.Body) {
 					r := sent
 					change(&r)
 					d.Request = w.signed(w.members[by], r)
-					a.Request = grounds.Digest(w.engine, d.Request)
+					a.Request = decision.Digest(w.engine, d.Request)
 				}
 			}
 			for name, lie := range map[string]func(*ledger.Access, *ledger.Body){
@@ -63,17 +63,18 @@ func TestAsked(t *testing.T) {
 				"of another class":     func(a *ledger.Access, _ *ledger.Body) { a.Class = "tax" },
 				"of another request":   func(a *ledger.Access, _ *ledger.Body) { a.Request[0] ^= 1 },
 				"without any":          func(_ *ledger.Access, d *ledger.Body) { d.Request = nil },
-				"signed by the holder": resent(holder, func(*grounds.Request) {}),
-				"sent to another":      resent(asker, func(r *grounds.Request) { r.Holder = other }),
-				"of another ledger":    resent(asker, func(r *grounds.Request) { r.Origin = "another.example/ledger" }),
-				"by another":           resent(asker, func(r *grounds.Request) { r.Requester = other }),
+				"signed by the holder": resent(holder, func(*decision.Request) {}),
+				"sent to another":      resent(asker, func(r *decision.Request) { r.Holder = other }),
+				"of another ledger": resent(asker,
+					func(r *decision.Request) { r.Origin = "another.example/ledger" }),
+				"by another": resent(asker, func(r *decision.Request) { r.Requester = other }),
 				"as one that nobody could read": func(a *ledger.Access, _ *ledger.Body) {
-					a.Outcome, a.Class, a.RequesterTag = exchange.Refused, grounds.Unread, ledger.Tag{}
+					a.Outcome, a.Class, a.RequesterTag = exchange.Refused, decision.Unread, ledger.Tag{}
 				},
 			} {
 				a, d := *a, d
 				d.Views = slices.Clone(d.Views)
-				if lie(&a, &d); grounds.Asked(w.engine, origin, &a, d, w.signedBy(asker)) == nil {
+				if lie(&a, &d); decision.Asked(w.engine, origin, &a, d, w.signedBy(asker)) == nil {
 					t.Errorf("%v, %s: believed", a.Outcome, name)
 				}
 			}
@@ -115,7 +116,7 @@ func TestLateCommitHasItsDetail(t *testing.T) {
 		w.detail(holder, id)
 		id = late("erased")
 		w.ok(s.broker.Forget(holder, id))
-		if _, ok, err := s.broker.party.SealedBody(holder, id); ok || err != nil {
+		if _, ok, err := s.broker.member.SealedBody(holder, id); ok || err != nil {
 			t.Errorf("after it was erased: %v, %v", ok, err)
 		}
 	})

@@ -8,8 +8,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/fair"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/material"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/exchange/internal/privacy/consent"
@@ -34,15 +34,15 @@ type Source interface {
 // request was not sent. After any other error, the holder may have read the data and recorded the access.
 type Peer interface {
 	Ask(ctx context.Context, holder exchange.Dept, request []byte) ([]byte, error)
-	// Tell sends an encrypted message about a correction.
-	Tell(ctx context.Context, to exchange.Dept, word []byte) error
+	// SendCorrection sends an encrypted message about a correction.
+	SendCorrection(ctx context.Context, to exchange.Dept, word []byte) error
 	// Piece fetches an encrypted chunk of an attachment. The caller owns the result.
 	Piece(ctx context.Context, holder exchange.Dept, asked []byte) ([]byte, error)
 }
 
 // Config is what a Broker needs. Every field is required unless it says otherwise.
 type Config struct {
-	Party      *party.Party
+	Member     *local.Member
 	Source     Source
 	Vault      licence.Vault
 	Peer       Peer
@@ -84,14 +84,14 @@ type Detail struct {
 // is safe for concurrent use.
 type Broker struct {
 	cfg    Config
-	party  *party.Party // signs, encrypts and reads as this department; a grounds.Party is any member on the ledger
+	member *local.Member // signs, encrypts and reads as this department
 	db     *records.DB
 	tables tables
 	queues queues
 
-	expiry    *expiry
-	retention *retention
-	lapses    *lapseEvents
+	expiry        *expiry
+	retention     *retention
+	licenceEvents *licenceEvents
 
 	corrections *correction.Service
 	views       *viewlog.Recorder
@@ -124,16 +124,16 @@ func New(cfg Config, connect func(Hooks) Services) *Broker {
 	if cfg.AnswerWithin == 0 {
 		cfg.AnswerWithin = 10 * time.Second
 	}
-	p := cfg.Party
-	b := &Broker{cfg: cfg, party: p, db: p.DB, tables: newTables(p.DB), erased: make(chan struct{}, 1)}
+	p := cfg.Member
+	b := &Broker{cfg: cfg, member: p, db: p.DB, tables: newTables(p.DB), erased: make(chan struct{}, 1)}
 	b.queues = newQueues(p.DB, b.tables, p.Clock)
 	b.expiry = newExpiry(p, b.tables)
 	b.revalidator = revalidator{ledger: p.Ledger, reader: p.Reader, engine: p.Engine}
-	b.withdrawals = &pastWithdrawals{party: p}
-	b.earlierReads = &earlierReads{party: p}
+	b.withdrawals = &pastWithdrawals{member: p}
+	b.earlierReads = &earlierReads{member: p}
 	registerOwners(b)
 	b.use(connect(b.hooks()))
 	b.retention = newRetention(p, b.tables.retained)
-	b.lapses = newLapseEvents(p, b.tables, b.notices)
+	b.licenceEvents = newLicenceEvents(p, b.tables, b.notices)
 	return b
 }

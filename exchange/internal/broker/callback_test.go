@@ -16,7 +16,7 @@ const askWithin = 7 * 24 * time.Hour
 
 // callBacks has the holder ask about so many in a hundred.
 func (w *world) callBacks(percent uint8) {
-	w.sites[holder].reconfigure(func(c *siteConfig) { c.CallBacks = percent })
+	w.sites[holder].reconfigure(func(c *siteConfig) { c.FollowUpPercent = percent })
 }
 
 // TestCalledBack: after something was given on a consent, its person is asked about it, and
@@ -50,11 +50,11 @@ func TestCalledBack(t *testing.T) {
 					!strings.Contains(list[0].Text, "已据此作出答复") || !strings.Contains(list[0].TextEN, "has answered on it") {
 					t.Fatalf("%v; to be asked: %+v", a.Outcome, list)
 				}
-				if s := countNotices(t, h); s.Unheard != (consent.Unheard{All: 1}) {
+				if s := countNotices(t, h); s.Unconfirmed != (consent.Unconfirmed{All: 1}) {
 					t.Errorf("counted: %+v", s)
 				}
 				w.pass(askWithin)
-				if s := countNotices(t, h); s.Unheard != (consent.Unheard{All: 1,
+				if s := countNotices(t, h); s.Unconfirmed != (consent.Unconfirmed{All: 1,
 					Late: 1}) {
 					t.Errorf("counted a week later: %+v", s)
 				}

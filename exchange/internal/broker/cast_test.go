@@ -16,8 +16,8 @@ import (
 	"xinqiao/crypto/gm/gmtest"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/material"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -174,7 +174,7 @@ func (c *cast) found(t testing.TB, features []ledger.Feature) {
 			{Type: ledger.FactCatalogue, Key: ledger.CatalogueKey(dept, 0), Content: canon.MustMarshal(catalogueOf(dept))},
 			c.bundle(t, dept, 1, rule.RestrictionsFile, restrictionsText(dept)),
 			c.bundle(t, dept, 1, rule.RosterFile, string(must[[]byte](t)(roster.Encode()))),
-			{Type: ledger.FactStatus, Key: string(dept), Content: canon.MustMarshal(material.Standings{})}}
+			{Type: ledger.FactStatus, Key: string(dept), Content: canon.MustMarshal(material.StatusList{})}}
 		if dept == holder {
 			own = append(own, c.bundle(t, dept, 1, "marriage.yaml", ruleText))
 		}
@@ -212,7 +212,7 @@ type identified struct {
 	err  error
 }
 
-func (c *cast) identify(usage cert.Usage) party.Identify {
+func (c *cast) identify(usage cert.Usage) local.Identify {
 	return func(der []byte, at time.Time) (string, gm.PublicKey, error) {
 		name := fmt.Sprint(usage, at.UnixMilli(), "\x00", string(der))
 		cached, _ := c.known.Load(name)

@@ -11,7 +11,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/ledger"
 	"xinqiao/policy/catalogue"
@@ -103,7 +103,7 @@ func TestObjection(t *testing.T) {
 			if allowed := err == nil && got.Outcome == exchange.Allowed; allowed != want || !want && !exchange.Is(err, exchange.NotFound) {
 				t.Errorf("%s: %v because of %v, %v", what, got.Outcome, got.Reasons, err)
 			}
-			items := must[[]exchange.CatalogueItem](t)(w.sites[other].broker.party.Catalogue(t.Context()))
+			items := must[[]exchange.CatalogueItem](t)(w.sites[other].broker.member.Catalogue(t.Context()))
 			if listed := slices.ContainsFunc(items, func(c exchange.CatalogueItem) bool { return c.Item == marriage }); listed != want {
 				t.Errorf("%s: listed elsewhere: %v", what, listed)
 			}
@@ -122,7 +122,7 @@ func TestObjection(t *testing.T) {
 		ask(false, "the old version again")
 		w.decree(ledger.FactChange{Type: ledger.FactCatalogueReview, Key: string(holder), Action: ledger.Withdraw})
 		ask(true, "lifted")
-		for _, l := range must[[]grounds.Listed](t)(w.sites[asker].broker.party.Listed(t.Context())) {
+		for _, l := range must[[]decision.Listed](t)(w.sites[asker].broker.member.Listed(t.Context())) {
 			if l.Reviewed || !l.InForce() || l.At.IsZero() {
 				t.Errorf("%s stands as %+v", l.Item, l)
 			}
@@ -151,7 +151,7 @@ func TestReviewedAsShown(t *testing.T) {
 		}
 		want := func(what string, reviewed bool) {
 			t.Helper()
-			for _, l := range must[[]grounds.Listed](t)(w.sites[other].broker.party.Listed(t.Context())) {
+			for _, l := range must[[]decision.Listed](t)(w.sites[other].broker.member.Listed(t.Context())) {
 				if l.Holder == holder && l.Reviewed != reviewed {
 					t.Errorf("%s: %s is reviewed: %v", what, l.Item, l.Reviewed)
 				}
@@ -178,7 +178,7 @@ func TestItemThatCannotBeShown(t *testing.T) {
 		item := catalogueOf(holder)[0]
 		item.Fields[0].Modes = []exchange.Mode{9}
 		w.list(holder, 0, item)
-		if _, err := json.Marshal(must[[]grounds.Listed](t)(w.sites[other].broker.party.Listed(t.Context()))); err != nil {
+		if _, err := json.Marshal(must[[]decision.Listed](t)(w.sites[other].broker.member.Listed(t.Context()))); err != nil {
 			t.Error(err)
 		}
 	})
@@ -200,7 +200,7 @@ func TestCatalogueInParts(t *testing.T) {
 			t.Errorf("%v because of %v", got.Outcome, got.Reasons)
 		}
 		var names []string
-		for _, c := range must[[]exchange.CatalogueItem](t)(w.sites[other].broker.party.Catalogue(t.Context())) {
+		for _, c := range must[[]exchange.CatalogueItem](t)(w.sites[other].broker.member.Catalogue(t.Context())) {
 			names = append(names, fmt.Sprintf("%s %d", c.Item, c.Version))
 		}
 		if want := []string{"civil/adoption-record 1", "civil/marriage-record 2"}; !slices.Equal(names, want) {
@@ -252,11 +252,11 @@ func BenchmarkDecideAmongMany(b *testing.B) {
 	}
 	once := b.Elapsed() / time.Duration(b.N)
 	body := []byte("a body")
-	sig := must[gm.Signature](b)(w.authority.keys.Sign(grounds.DomainRequest, body))
+	sig := must[gm.Signature](b)(w.authority.keys.Sign(decision.DomainRequest, body))
 	begin := time.Now()
 	const times = 200
 	for range times {
-		if !gm.Emmansun().Verify(w.authority.keys.SignPublic(), gm.Preimage(grounds.DomainRequest, body), sig) {
+		if !gm.Emmansun().Verify(w.authority.keys.SignPublic(), gm.Preimage(decision.DomainRequest, body), sig) {
 			b.Fatal("not signed")
 		}
 	}

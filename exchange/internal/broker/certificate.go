@@ -9,9 +9,9 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/material"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/privacy/ownrequest"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
@@ -19,7 +19,7 @@ import (
 
 // certifiable reports whether a holder may sign a certificate for a request. Only values can be printed: a comparison
 // would read as an empty field, and a total or a table as "no record".
-func certifiable(q grounds.Request, item exchange.CatalogueItem, t exchange.CertificateTerms, now time.Time) bool {
+func certifiable(q decision.Request, item exchange.CatalogueItem, t exchange.CertificateTerms, now time.Time) bool {
 	_, fault := ownrequest.CheckTerms(t, now)
 	showsNoValue := func(v exchange.View) bool { return v.Mode != exchange.Value && v.Mode != exchange.Mask }
 	return fault == "" && !q.Watch && item.Table == nil && !item.IsMatch() &&
@@ -27,16 +27,16 @@ func certifiable(q grounds.Request, item exchange.CatalogueItem, t exchange.Cert
 }
 
 // certifyRecord signs the certificate that a person has asked for, if any. It says what the response discloses.
-func (x *incoming) certifyRecord(d decision, resp grounds.Response) ([]byte, error) {
+func (x *incoming) certifyRecord(d evaluation, resp decision.Response) ([]byte, error) {
 	if own := d.inputs.Record.Request; own == nil || own.Certificate == nil || resp.Outcome == exchange.Refused {
 		return nil, nil
 	}
 	holder := d.inputs.holder
-	cert, key, err := x.party.Signer(opAnswer)
+	cert, key, err := x.member.Signer(opAnswer)
 	if err != nil {
 		return nil, err
 	}
-	if cert != x.party.Engine.Sum(holder.Certs.Sign) { // renewed since the decision
+	if cert != x.member.Engine.Sum(holder.Certs.Sign) { // renewed since the decision
 		return nil, errStale
 	}
 	var answer answerRecord
@@ -45,15 +45,16 @@ func (x *incoming) certifyRecord(d decision, resp grounds.Response) ([]byte, err
 			return nil, err
 		}
 	}
-	c, err := certifiedRecord(x.party.Ledger.Origin(), holder, d.inputs.Item, x.req, resp, answer)
+	c, err := certifiedRecord(x.member.Ledger.Origin(), holder, d.inputs.Item, x.req, resp, answer)
 	if err != nil {
 		return nil, err
 	}
-	return party.Sign(key, verify.DomainCertifiedRecord, c)
+	return local.Sign(key, verify.DomainCertifiedRecord, c)
 }
 
 // takeCertificate checks that the holder has certified exactly the verified answer, on the terms of the request.
-func (x *outgoing) takeCertificate(ctx context.Context, holder grounds.Party, q grounds.Request, resp grounds.Response,
+func (x *outgoing) takeCertificate(ctx context.Context, holder decision.Party, q decision.Request,
+	resp decision.Response,
 	answer answerRecord) error {
 	if q.Operator.Operator != exchange.PortalOperator || resp.Outcome == exchange.Refused {
 		return nil
@@ -62,16 +63,16 @@ func (x *outgoing) takeCertificate(ctx context.Context, holder grounds.Party, q 
 		return nil
 	}
 	var got verify.CertifiedRecord
-	cert, err := x.party.VerifyMessage(holder, q.Holder, verify.DomainCertifiedRecord, resp.Certificate, &got,
-		x.party.Clock())
-	if err != nil || cert != x.party.Engine.Sum(got.Chain) {
+	cert, err := x.member.VerifyMessage(holder, q.Holder, verify.DomainCertifiedRecord, resp.Certificate, &got,
+		x.member.Clock())
+	if err != nil || cert != x.member.Engine.Sum(got.Chain) {
 		return invalidReply(exchange.CodeSignature, "the certificate is missing, or its signature is invalid", err)
 	}
-	item, err := x.party.Item(ctx, q.Holder, q.Item)
+	item, err := x.member.Item(ctx, q.Holder, q.Item)
 	if err != nil {
 		return err
 	}
-	want, err := certifiedRecord(x.party.Ledger.Origin(), holder, item, q, resp, answer)
+	want, err := certifiedRecord(x.member.Ledger.Origin(), holder, item, q, resp, answer)
 	want.Chain = got.Chain // the holder may have renewed it since
 	if err != nil || !bytes.Equal(canon.MustMarshal(got), canon.MustMarshal(want)) {
 		return invalidReply(exchange.CodeBinding, "the certificate differs from the request or the response", err)
@@ -81,8 +82,8 @@ func (x *outgoing) takeCertificate(ctx context.Context, holder grounds.Party, q 
 }
 
 // certifiedRecord returns the statement for a request with a certificate's terms. Both parties compute it.
-func certifiedRecord(origin string, holder grounds.Party, item exchange.CatalogueItem, q grounds.Request,
-	resp grounds.Response,
+func certifiedRecord(origin string, holder decision.Party, item exchange.CatalogueItem, q decision.Request,
+	resp decision.Response,
 	answer answerRecord) (verify.CertifiedRecord, error) {
 	member, err := ledger.DecodeMember(holder.Member.Content)
 	if err != nil {
@@ -122,8 +123,8 @@ func certifiedRecord(origin string, holder grounds.Party, item exchange.Catalogu
 }
 
 // certificateEnd shortens a certificate to the validity of each material in the response.
-func certificateEnd(wanted int64, resp grounds.Response) (int64, error) {
-	end := min(wanted, party.FromMillis(resp.AsOf).Add(exchange.MaxCertificateLife).Unix())
+func certificateEnd(wanted int64, resp decision.Response) (int64, error) {
+	end := min(wanted, local.FromMillis(resp.AsOf).Add(exchange.MaxCertificateLife).Unix())
 	materials := []*material.Presentation{resp.Presentation}
 	if resp.List != nil {
 		for _, row := range resp.List.Rows {

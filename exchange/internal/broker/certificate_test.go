@@ -7,7 +7,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/material"
 )
 
@@ -26,7 +26,7 @@ func TestCertificateEndsWithItsLicences(t *testing.T) {
 				IssuedAt: now, ValidTo: now.AddDate(0, 0, days), Fields: []material.FieldValue{{Field: "no"}}}))
 		return &material.Presentation{Body: m.Body}
 	}
-	for days, resp := range map[int]grounds.Response{
+	for days, resp := range map[int]decision.Response{
 		30: {Presentation: licence(31)},
 		9:  {Presentation: licence(9)},
 		5:  {List: &material.List{Rows: []material.ShownRow{{}, {Licence: licence(5)}, {Licence: licence(9)}}}},
@@ -43,7 +43,7 @@ func TestOnlyValuesAreCertified(t *testing.T) {
 	terms := exchange.CertificateTerms{Purpose: "租房", Until: now.Unix() + 1}
 	for mode, want := range map[exchange.Mode]bool{exchange.Value: true, exchange.Mask: true, exchange.Exists: false,
 		exchange.Compare: false, exchange.Predicate: false} {
-		if certifiable(grounds.Request{Views: []exchange.View{{Mode: mode}}}, exchange.CatalogueItem{}, terms,
+		if certifiable(decision.Request{Views: []exchange.View{{Mode: mode}}}, exchange.CatalogueItem{}, terms,
 			now) != want {
 			t.Errorf("%v: want %v", mode, want)
 		}

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/ledger"
@@ -57,7 +57,7 @@ func TestConfirmation(t *testing.T) {
 		if got := w.refused(id); !slices.Equal(got, unconfirmed()) || w.sites[holder].source.opened() != 0 {
 			t.Fatalf("not confirmed: %v, and the source was opened %d times", got, w.sites[holder].source.opened())
 		}
-		if s := countNotices(t, h); s != (noticeStats{Unheard: consent.Unheard{All: 1}}) {
+		if s := countNotices(t, h); s != (noticeStats{Unconfirmed: consent.Unconfirmed{All: 1}}) {
 			t.Errorf("counted: %+v", s)
 		}
 		list := w.inquiries(holder)
@@ -79,7 +79,7 @@ func TestConfirmation(t *testing.T) {
 				by = other
 			}
 			forged := ledger.FactChange{Type: ledger.FactConfirmation, Key: id, Action: ledger.Set, Provider: provider, Grantee: asker, Content: []byte(ledger.Given)}
-			entry := w.sites[by].broker.party.FactEntry(forged)
+			entry := w.sites[by].broker.member.FactEntry(forged)
 			if placed := must[ledger.Placed](t)(w.sites[by].ledger.Append(t.Context(), entry)); placed.Result != ledger.Rejected {
 				t.Errorf("the ledger took the word of %s as %s", by, placed.Result)
 			}
@@ -104,7 +104,7 @@ func TestConfirmation(t *testing.T) {
 		}
 		w.delivered()
 		w.ok(w.sites[other].ledger.Read(t.Context(), func(v *ledger.View) error {
-			if grounds.Heard(v, id) != exchange.Confirmed {
+			if decision.Confirmation(v, id) != exchange.Confirmed {
 				t.Error("a third department does not see it")
 			}
 			return nil

@@ -204,7 +204,7 @@ func TestStrangerWithdraws(t *testing.T) {
 			{Type: ledger.FactAuthority, Key: id, Action: ledger.Withdraw, Provider: holder, Grantee: other},
 			{Type: ledger.FactAuthority, Key: id, Action: ledger.Set, Provider: holder, Grantee: other, MaxReads: 1},
 		} {
-			entry := b.party.FactEntry(change)
+			entry := b.member.FactEntry(change)
 			if placed := must[ledger.Placed](t)(w.sites[other].ledger.Append(t.Context(), entry)); placed.Result != ledger.Rejected {
 				t.Errorf("the ledger took it as %s", placed.Result)
 			}

@@ -14,8 +14,8 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -66,7 +66,7 @@ func (b *Broker) Copy(ctx context.Context, system, id string, field exchange.Fie
 			Msg:  "this field of the response has no attachment",
 			Hint: "request the field in mode value; in a list, add the row's number to the field, as in scan.2"}
 	}
-	if _, c.entry, err = b.party.Access(c.answer.Author, c.answer.Entry); err != nil {
+	if _, c.entry, err = b.member.Access(c.answer.Author, c.answer.Entry); err != nil {
 		return nil, err
 	}
 	notes, err := c.seal(ctx, signed, text)
@@ -93,7 +93,7 @@ func (b *Broker) Copy(ctx context.Context, system, id string, field exchange.Fie
 func (c *Copy) annotation(field exchange.Field) (signed []byte, text string) {
 	for _, signed := range c.answer.Answer.Annotations {
 		var a exchange.Annotation
-		if _, err := grounds.ReadSigned(signed, &text); err == nil && json.Unmarshal([]byte(text),
+		if _, err := decision.ReadSigned(signed, &text); err == nil && json.Unmarshal([]byte(text),
 			&a) == nil && a.Field == field &&
 			a.File == c.file.Hash {
 			return signed, text
@@ -112,8 +112,8 @@ type Note struct {
 // signed it. Behind them come AnnotationHolder and the file itself.
 func NotesOf(signed []byte) ([]Note, error) {
 	var text string
-	s, err := grounds.ReadSigned(signed, &text)
-	return []Note{{AnnotationText, []byte(text)}, {AnnotationSigned, signed}, {AnnotationBytes, gm.Preimage(domainAnnotation, s.Body)}, {AnnotationSeal, s.Sig.ASN1()}}, err
+	s, err := decision.ReadSigned(signed, &text)
+	return []Note{{AnnotationText, []byte(text)}, {annotationSigned, signed}, {AnnotationBytes, gm.Preimage(domainAnnotation, s.Body)}, {annotationSeal, s.Sig.ASN1()}}, err
 }
 
 // seal returns what lets anybody with the exchange's root certificate hold the copy to its holder:
@@ -137,13 +137,13 @@ func (c *Copy) sealer(ctx context.Context, signed []byte, text string) (file []b
 	if err := json.Unmarshal([]byte(text), &a); err != nil {
 		return nil, err
 	}
-	holder, err := c.b.party.Member(ctx, c.answer.Author)
+	holder, err := c.b.member.Member(ctx, c.answer.Author)
 	if err != nil {
-		return nil, party.LedgerError("broker.Copy", err)
+		return nil, local.LedgerError("broker.Copy", err)
 	}
 	for _, pair := range slices.Backward(holder.Certs.Pairs()) {
-		dept, key, err := c.b.party.SigningCert(pair.Sign, a.Made)
-		if err != nil || dept != string(a.Holder) || party.OpenSigned(c.b.party.Engine, key, domainAnnotation, signed, &text) != nil {
+		dept, key, err := c.b.member.SigningCert(pair.Sign, a.Made)
+		if err != nil || dept != string(a.Holder) || local.OpenSigned(c.b.member.Engine, key, domainAnnotation, signed, &text) != nil {
 			continue
 		}
 		for rest := pair.Sign; len(rest) > 0; { // the leaf, and who has issued it
@@ -162,7 +162,7 @@ func (c *Copy) sealer(ctx context.Context, signed []byte, text string) (file []b
 // OpenAnnotation returns what a holder has signed about a copy, if the key has.
 func OpenAnnotation(e gm.Engine, key gm.PublicKey, signed []byte) (a exchange.Annotation, err error) {
 	var text string
-	if err = party.OpenSigned(e, key, domainAnnotation, signed, &text); err == nil {
+	if err = local.OpenSigned(e, key, domainAnnotation, signed, &text); err == nil {
 		err = json.Unmarshal([]byte(text), &a)
 	}
 	return a, err
@@ -178,10 +178,10 @@ func equalSum(sum gm.Digest, want []byte) bool { return bytes.Equal(sum[:], want
 
 // checkPermitted fails once the response is erased, or no longer permitted by what this node has verified.
 func (c *Copy) checkPermitted(ctx context.Context) error {
-	if err := c.b.party.RefuseErased("broker.Copy", c.answer.Author, c.answer.Entry); err != nil {
+	if err := c.b.member.RefuseErased("broker.Copy", c.answer.Author, c.answer.Entry); err != nil {
 		return err
 	}
-	q, err := sentRequest(c.b.party, c.entry)
+	q, err := sentRequest(c.b.member, c.entry)
 	if err != nil {
 		return err
 	}
@@ -204,7 +204,7 @@ func (c *Copy) piece(ctx context.Context, n int) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	piece, err := c.b.party.UnsealInPlace(pieceContext(asked), sealed)
+	piece, err := c.b.member.UnsealInPlace(pieceContext(asked), sealed)
 	if err != nil {
 		return nil, invalidReply(exchange.CodeEnvelope, "cannot decrypt a chunk of the attachment", err)
 	}
@@ -245,9 +245,9 @@ func wrap(file exchange.Part, notes []Note) (head, tail []byte, err error) {
 // Names in an annotated copy, beside the file's own.
 const (
 	AnnotationText   = "annotation.json"
-	AnnotationSigned = "annotation.signed"
+	annotationSigned = "annotation.signed"
 	AnnotationBytes  = "annotation.tbs" // which end with the text
-	AnnotationSeal   = "annotation.sig"
+	annotationSeal   = "annotation.sig"
 	AnnotationHolder = "holder.pem"
 )
 

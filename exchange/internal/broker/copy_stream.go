@@ -50,11 +50,11 @@ type download struct {
 func (d *download) next() int { return int(d.at / exchange.PieceSize) }
 
 func (d *download) quick() bool {
-	return d.b.party.Clock().Sub(d.began) < quickChunk && d.b.downloads.Load() <= fewDownloads
+	return d.b.member.Clock().Sub(d.began) < quickChunk && d.b.downloads.Load() <= fewDownloads
 }
 
 func (d *download) writeOne(ctx context.Context) error {
-	d.began = d.b.party.Clock()
+	d.began = d.b.member.Clock()
 	chunk, err := d.verifiedPiece(ctx, d.next())
 	if err != nil {
 		return err
@@ -70,12 +70,12 @@ func (d *download) writeWhileQuick(ctx context.Context) error {
 	if d.at == d.file.Size || !d.quick() {
 		return nil
 	}
-	d.began = d.b.party.Clock()
+	d.began = d.b.member.Clock()
 	for chunk, err := range chunks.ReadAhead(ctx, d.next(), d.file.Count(), d.verifiedPiece) {
 		if err != nil {
 			return err
 		}
-		if err := d.b.party.CatchUp(ctx); err != nil {
+		if err := d.b.member.CatchUp(ctx); err != nil {
 			return err
 		}
 		if err := d.checkPermitted(ctx); err != nil {
@@ -84,7 +84,7 @@ func (d *download) writeWhileQuick(ctx context.Context) error {
 		if err := d.write(chunk); err != nil || !d.quick() {
 			return err
 		}
-		d.began = d.b.party.Clock()
+		d.began = d.b.member.Clock()
 	}
 	return nil
 }

@@ -14,7 +14,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/privacy/correction"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -142,7 +142,7 @@ func TestCorrectionPastTheDeaf(t *testing.T) {
 					w.spoken()
 					w.advance(time.Minute)
 					must[exchange.Correction](t)(w.sites[holder].broker.corrections.Rule(t.Context(), "register", filed.ID, exchange.CorrectionRuling{State: exchange.CorrectionDone}))
-					carry, identify, cfg := w.tell, w.identify(cert.Encryption), w.sites[holder].broker.party
+					carry, identify, cfg := w.tell, w.identify(cert.Encryption), w.sites[holder].broker.member
 					w.tell = func(ctx context.Context, from, to exchange.Dept, word []byte) error {
 						if to == deaf {
 							return &exchange.Error{Kind: kind}
@@ -251,7 +251,7 @@ func TestCorrectionByStrangers(t *testing.T) {
 			}
 		}
 		id, entry := must[ledger.ID](t)(ledger.ParseID(c.ID)), must[ledger.ID](t)(ledger.ParseID(a.Receipt.Entry))
-		good := correction.Message{Suite: gm.Suite, Salt: party.Nonce(), ID: id, Entry: entry, Field: "marital_status", State: exchange.CorrectionAsked, Value: "widowed"}
+		good := correction.Message{Suite: gm.Suite, Salt: local.Nonce(), ID: id, Entry: entry, Field: "marital_status", State: exchange.CorrectionAsked, Value: "widowed"}
 		arrived := false
 		carry := w.tell
 		w.tell = func(ctx context.Context, from, to exchange.Dept, word []byte) error {
@@ -293,7 +293,7 @@ func TestCorrectionAfterAWord(t *testing.T) {
 		a := w.asks(asker, "ZJ-1")
 		unasked := func() {
 			t.Helper()
-			told := correction.Message{Suite: gm.Suite, Salt: party.Nonce(), Entry: entryOf(t, a), Field: "marital_status", State: exchange.CorrectionDone, At: w.now().UnixMilli()}
+			told := correction.Message{Suite: gm.Suite, Salt: local.Nonce(), Entry: entryOf(t, a), Field: "marital_status", State: exchange.CorrectionDone, At: w.now().UnixMilli()}
 			w.ok(w.sendCorrection(holder, asker, told))
 		}
 		unasked()
@@ -327,8 +327,8 @@ func TestCorrectionUnderATakenKey(t *testing.T) {
 					fact := s.storedField(store.KindCorrection, id, entry).([]byte)
 					key := must[ledger.Entry](t)(ledger.DecodeEntry(fact)).Fact.Key
 					b := w.sites[other].broker
-					return b.party.Append(t.Context(), "test", b.party.FactEntry(ledger.FactChange{Type: ledger.FactCorrection, Key: key, Action: ledger.Set,
-						Provider: holder, Grantee: other, Commitment: party.Nonce()}))
+					return b.member.Append(t.Context(), "test", b.member.FactEntry(ledger.FactChange{Type: ledger.FactCorrection, Key: key, Action: ledger.Set,
+						Provider: holder, Grantee: other, Commitment: local.Nonce()}))
 				}))
 			})
 		}
@@ -459,7 +459,7 @@ func TestErasedCorrection(t *testing.T) {
 		w.spoken()
 		entry := must[ledger.ID](t)(ledger.ParseID(a.Receipt.Entry))
 		b := w.sites[asker].broker
-		w.ok(b.party.Append(t.Context(), "test", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: ledger.NewID(), Author: asker, Origin: w.now().UnixMilli(),
+		w.ok(b.member.Append(t.Context(), "test", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: ledger.NewID(), Author: asker, Origin: w.now().UnixMilli(),
 			Erase: &ledger.Erase{Holder: holder, Entry: entry, Reason: ledger.EraseRequest}}))
 		w.delivered()
 		check := func(when string) {

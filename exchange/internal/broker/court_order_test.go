@@ -86,7 +86,7 @@ func TestHolderVerifiesCourtOrders(t *testing.T) {
 				f := w.courtOrder()
 				w.consent(1) // opens the case
 				message, id := authority.CourtOrderMessage(w.engine, origin, asker, f)
-				officers, err := w.sites[asker].broker.party.TwoSigners(t.Context(), "test", message, f.Signatures)
+				officers, err := w.sites[asker].broker.member.TwoSigners(t.Context(), "test", message, f.Signatures)
 				w.ok(err)
 				r := must[authority.Record](t)(authority.FromCourtOrder(id, asker, f, officers, profile.CN(), w.now()))
 				change(&r)

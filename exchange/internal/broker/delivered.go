@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/catalogue"
@@ -16,7 +16,7 @@ import (
 // delivered checks a response that the requester already has. Unlike current, it fails only for a deliberate
 // withdrawal, and not because an item, its holder or, in a case, a clerk has gone. It must never decide a release. The
 // argument is in exchange/internal/casework/DESIGN.md.
-func (r revalidator) delivered(ctx context.Context, a *ledger.Access, q grounds.Request, retain string,
+func (r revalidator) delivered(ctx context.Context, a *ledger.Access, q decision.Request, retain string,
 	inCase bool) error {
 	signing := q.Signing(r.engine)
 	var withdrawn string
@@ -34,7 +34,7 @@ func (r revalidator) delivered(ctx context.Context, a *ledger.Access, q grounds.
 		withdrawn = deniedBy(f, ruled, retain)
 		return nil
 	}); err != nil {
-		return party.LedgerError("broker.Answered", err)
+		return local.LedgerError("broker.Answered", err)
 	}
 	if withdrawn != "" {
 		return withdrawnError(exchange.DenyWithdrawn, withdrawn)
@@ -64,7 +64,7 @@ func endedFact(v *ledger.View, a *ledger.Access) string {
 }
 
 // excuseStaff gives the officers the posts that they had at the delivery. The case checks whoever reads it now.
-func excuseStaff(v *ledger.View, q grounds.Request, f *policy.Facts) {
+func excuseStaff(v *ledger.View, q decision.Request, f *policy.Facts) {
 	f.Rostered = true
 	f.Role = q.Operator.Role
 	f.Unit = q.Operator.Unit
@@ -86,7 +86,7 @@ func excuseStaff(v *ledger.View, q grounds.Request, f *policy.Facts) {
 
 // excuseHolder removes from f what the holder's reorganisation has changed. item is zero if it is not in force. It
 // reports whether the holder must still have a rule for the item.
-func (r revalidator) excuseHolder(v *ledger.View, a *ledger.Access, q grounds.Request, item exchange.CatalogueItem,
+func (r revalidator) excuseHolder(v *ledger.View, a *ledger.Access, q decision.Request, item exchange.CatalogueItem,
 	f *policy.Facts) (ruled bool) {
 	provided := item.Item != "" && f.HolderActive
 	var listed, renamed []exchange.View
@@ -127,9 +127,9 @@ func (r revalidator) hasNewRules(v *ledger.View, a *ledger.Access, item exchange
 	if rules == nil || !rules.Active {
 		return true
 	}
-	words, err := r.reader.Words(v)
+	vocabulary, err := r.reader.Vocabulary(v)
 	if err == nil {
-		_, err = r.reader.RulesOf(v, a.Holder, item, words)
+		_, err = r.reader.RulesOf(v, a.Holder, item, vocabulary)
 	}
 	return err == nil && rules.In(v.Now())
 }

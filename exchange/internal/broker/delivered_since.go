@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/memo"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
@@ -19,30 +19,30 @@ const readerSize = 256 << 10
 // pastWithdrawals finds the decisions that ended access to a stored response and were later replaced. It reads them
 // from the ledger, so it makes no difference whether this node was running at the time, or has been restored since.
 type pastWithdrawals struct {
-	party *party.Party
+	member *local.Member
 
-	verdicts memo.Table[[2]uint64, string]       // by the index of the access and the newest version of its terms
-	readers  memo.Table[uint64, *grounds.Reader] // by moment, because a reader caches one version of each fact
+	verdicts memo.Table[[2]uint64, string]        // by the index of the access and the newest version of its terms
+	readers  memo.Table[uint64, *decision.Reader] // by moment, because a reader caches one version of each fact
 }
 
 // check fails if delivered would have failed at any moment since the access at index. The caller has checked the
 // present.
-func (p *pastWithdrawals) check(ctx context.Context, a *ledger.Access, index uint64, q grounds.Request,
+func (p *pastWithdrawals) check(ctx context.Context, a *ledger.Access, index uint64, q decision.Request,
 	retain string) error {
 	var terms []*ledger.Fact
-	err := p.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	err := p.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		terms = termsOf(v, a)
 		return nil
 	})
 	if err != nil {
-		return party.LedgerError("broker.Answered", err)
+		return local.LedgerError("broker.Answered", err)
 	}
 	newest := slices.MaxFunc(terms, func(a, b *ledger.Fact) int { return cmp.Compare(a.Version, b.Version) }).Version
 	if newest <= index {
 		return nil
 	}
 	withdrawn, err := memo.Get(&p.verdicts, [2]uint64{index, newest}, func() (string, int, error) {
-		moments, err := p.party.Ledger.Moments(terms, index)
+		moments, err := p.member.Ledger.Moments(terms, index)
 		if err != nil {
 			return "", 0, err
 		}
@@ -50,7 +50,7 @@ func (p *pastWithdrawals) check(ctx context.Context, a *ledger.Access, index uin
 		return withdrawn, 0, err
 	})
 	if err != nil || withdrawn == "" {
-		return party.LedgerError("broker.Answered", err)
+		return local.LedgerError("broker.Answered", err)
 	}
 	return withdrawnError(exchange.DenyWithdrawn, withdrawn)
 }
@@ -65,25 +65,26 @@ func termsOf(v *ledger.View, a *ledger.Access) []*ledger.Fact {
 		v.Fact(ledger.FactMember, string(a.Holder)),
 		v.Fact(ledger.FactRestrictions, string(a.Requester)),
 		v.Fact(ledger.FactMember, string(a.Requester)))
-	terms = append(terms, grounds.DecidingFeatures(v)...)
+	terms = append(terms, decision.DecidingFeatures(v)...)
 	return slices.DeleteFunc(terms, func(f *ledger.Fact) bool { return f == nil })
 }
 
 // firstDenial names the guard that denied a response at the first moment at which one did, or returns "".
-func (p *pastWithdrawals) firstDenial(ctx context.Context, moments []ledger.Moment, a *ledger.Access, q grounds.Request,
+func (p *pastWithdrawals) firstDenial(ctx context.Context, moments []ledger.Moment, a *ledger.Access,
+	q decision.Request,
 	retain string) (string, error) {
-	var present grounds.Reading
-	err := p.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		present, _ = p.party.Reader.Read(v, q) // as in delivered
+	var present decision.Reading
+	err := p.member.Ledger.Read(ctx, func(v *ledger.View) error {
+		present, _ = p.member.Reader.Read(v, q) // as in delivered
 		return nil
 	})
 	if err != nil {
 		return "", err
 	}
-	f := withBasisInForce(present.Facts, q.Signing(p.party.Engine))
+	f := withBasisInForce(present.Facts, q.Signing(p.member.Engine))
 	for _, m := range moments {
-		reader, _ := memo.Get(&p.readers, m.Size, func() (*grounds.Reader, int, error) {
-			return grounds.NewReader(p.party.Engine, p.party.Ledger.Origin(), p.party.Log), readerSize, nil
+		reader, _ := memo.Get(&p.readers, m.Size, func() (*decision.Reader, int, error) {
+			return decision.NewReader(p.member.Engine, p.member.Ledger.Origin(), p.member.Log), readerSize, nil
 		})
 		if withdrawn := deniedUnder(m.View, reader, f, a, q, retain); withdrawn != "" {
 			return withdrawn, nil
@@ -101,13 +102,13 @@ func withBasisInForce(f policy.Facts, signing policy.Signing) policy.Facts {
 }
 
 // deniedUnder evaluates the facts f under the terms in a view, and names the guard that denies, if any.
-func deniedUnder(v *ledger.View, reader *grounds.Reader, f policy.Facts, a *ledger.Access, q grounds.Request,
+func deniedUnder(v *ledger.View, reader *decision.Reader, f policy.Facts, a *ledger.Access, q decision.Request,
 	retain string) string {
 	then, _ := reader.Read(v, q)    // a view of the past lacks all other facts
 	if then.Facts.Baseline == nil { // without one, the rules could not be read, and expressed no decision
 		return ""
 	}
-	f.At = party.Later(v.Now(), f.Authority.NotBefore)
+	f.At = local.Later(v.Now(), f.Authority.NotBefore)
 	f.Baseline = then.Facts.Baseline
 	f.Rules = then.Facts.Rules
 	f.Restrictions = then.Facts.Restrictions

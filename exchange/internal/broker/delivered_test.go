@@ -47,7 +47,7 @@ func (w *world) renameSpouse(ruleChanges ...string) {
 // replaceAdministrators gives a department new administrators, so that nothing that it has signed opens.
 func (w *world) replaceAdministrators(dept exchange.Dept) {
 	w.t.Helper()
-	f := must[*ledger.Fact](w.t)(w.sites[asker].broker.party.Fact(w.t.Context(), ledger.FactMember, string(dept)))
+	f := must[*ledger.Fact](w.t)(w.sites[asker].broker.member.Fact(w.t.Context(), ledger.FactMember, string(dept)))
 	m := must[ledger.Member](w.t)(ledger.DecodeMember(f.Content))
 	for i := range m.Administrators {
 		key := must[*gm.PrivateKey](w.t)(gm.GenerateKey(rand.Reader))

@@ -11,7 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/fair"
 	"xinqiao/exchange/internal/core/jobs"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -58,7 +58,7 @@ func windowOf(t time.Time) int64 { return t.UnixMilli() / denialWindow.Milliseco
 
 func windowEnd(job jobs.Job[[]byte]) time.Time {
 	_, window, _ := readTallyKey(job.Key)
-	return party.FromMillis((window + 1) * denialWindow.Milliseconds())
+	return local.FromMillis((window + 1) * denialWindow.Milliseconds())
 }
 
 // tallyLock guards the windows of a requester. No department's name begins with
@@ -73,7 +73,7 @@ func (b *Broker) countDenial(requester exchange.Dept, request gm.Digest, withinS
 		quota = fair.DenialQuota
 	}
 	defer b.db.Lock(tallyLock(requester))()
-	window := windowOf(b.party.Clock())
+	window := windowOf(b.member.Clock())
 	t, _, err := b.tables.tallies.Get(tallyKey(requester, window))
 	for err == nil && t.Closed { // the clock has gone back behind a summary
 		window++
@@ -90,7 +90,7 @@ func (b *Broker) countDenial(requester exchange.Dept, request gm.Digest, withinS
 			t.Entry = ledger.NewID()
 		}
 		t.Counted++
-		t.Chain = ledger.ChainDenial(b.party.Engine, t.Chain, request)
+		t.Chain = ledger.ChainDenial(b.member.Engine, t.Chain, request)
 	}
 	if err := b.tables.tallies.Put(tallyKey(requester, window), t); err != nil {
 		return err
@@ -99,7 +99,7 @@ func (b *Broker) countDenial(requester exchange.Dept, request gm.Digest, withinS
 		return nil
 	}
 	b.addDenialStats(1, 0)
-	b.party.Crash("holder-after-count")
+	b.member.Crash("holder-after-count")
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeQuota, Op: "broker.Answer",
 		Msg: fmt.Sprintf("more than %d requests of this department were denied within %v; "+
 			"this one will be counted on the ledger, as number %d", quota, denialWindow, t.Counted),
@@ -109,7 +109,7 @@ func (b *Broker) countDenial(requester exchange.Dept, request gm.Digest, withinS
 
 // SummariseLoop puts on the ledger what was counted, until ctx ends.
 func (b *Broker) SummariseLoop(ctx context.Context) {
-	b.queues.summaries.Every(ctx, b.party.Log, summariseEvery, "failed to record denial summaries", b.summarise)
+	b.queues.summaries.Every(ctx, b.member.Log, summariseEvery, "failed to record denial summaries", b.summarise)
 }
 
 // summarise appends the summaries of the windows that have ended. One that fails
@@ -135,16 +135,16 @@ func (b *Broker) sumUp(ctx context.Context, requester exchange.Dept, window int6
 	if t.Counted > 0 {
 		from := window * denialWindow.Milliseconds()
 		to := from + denialWindow.Milliseconds()
-		e := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindDenied, ID: t.Entry, Author: b.party.Self, Origin: to,
+		e := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindDenied, ID: t.Entry, Author: b.member.Self, Origin: to,
 			Denied: &ledger.Denials{Requester: requester, From: from, To: to, Count: t.Counted, Chain: t.Chain}}
-		b.party.Crash("holder-before-summary")
+		b.member.Crash("holder-before-summary")
 		// Whatever the ledger made of it, it is a leaf; with other content, from a tally
 		// that an older copy of the disk does not have as it was, it stands as well.
-		if _, err := b.party.Ledger.Append(ctx, e); err != nil && !errors.Is(err, ledger.ErrConflict) {
-			return party.LedgerError("broker.summarise", err)
+		if _, err := b.member.Ledger.Append(ctx, e); err != nil && !errors.Is(err, ledger.ErrConflict) {
+			return local.LedgerError("broker.summarise", err)
 		}
 		b.addDenialStats(0, t.Counted)
-		b.party.Crash("holder-after-summary")
+		b.member.Crash("holder-after-summary")
 	}
 	return b.tables.tallies.Delete(key)
 }

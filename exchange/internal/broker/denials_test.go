@@ -9,8 +9,8 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/fair"
-	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 )
@@ -61,7 +61,7 @@ func (w *world) flood(from exchange.Dept, name string, n int, chain gm.Digest) (
 		case err == nil:
 		case exchange.Is(err, exchange.Unavailable) && exchange.AsError(err).Code == exchange.CodeQuota:
 			counted++
-			chain = ledger.ChainDenial(w.engine, chain, grounds.Digest(w.engine, msg))
+			chain = ledger.ChainDenial(w.engine, chain, decision.Digest(w.engine, msg))
 		default:
 			w.t.Fatal(err)
 		}

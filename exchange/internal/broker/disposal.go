@@ -9,7 +9,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/lifecycle"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/privacy/disposal"
 	"xinqiao/ledger"
@@ -31,7 +31,7 @@ func (b *Broker) overdue(from []byte, then time.Time, fn func(key []byte, until 
 			return nil
 		}
 		// A holder notes it with the answer that it prepares, which may never have left.
-		if leaf, _, err := b.party.Access(ofBody(key)); errors.Is(err, ledger.ErrNotFound) || err == nil && leaf.Result != ledger.Committed {
+		if leaf, _, err := b.member.Access(ofBody(key)); errors.Is(err, ledger.ErrNotFound) || err == nil && leaf.Result != ledger.Committed {
 			return nil
 		} else if err != nil {
 			return err
@@ -67,7 +67,7 @@ func (b *Broker) Overdue(ctx context.Context, p exchange.Page) (list []exchange.
 	}
 	var page []found
 	from, _ := hex.DecodeString(p.Cursor) // of a malformed cursor, the part before the fault
-	err = b.overdue(from, b.party.Clock(), func(key []byte, until time.Time) error {
+	err = b.overdue(from, b.member.Clock(), func(key []byte, until time.Time) error {
 		if hex.EncodeToString(key) <= p.Cursor {
 			return nil
 		}
@@ -95,16 +95,16 @@ func (b *Broker) Overdue(ctx context.Context, p exchange.Page) (list []exchange.
 
 // describe tells what an answer was about, as far as this department still knows.
 func (b *Broker) describe(ctx context.Context, holder exchange.Dept, id ledger.ID) (o exchange.Overdue, err error) {
-	receipt, entry, err := b.party.Receipt(ctx, holder, id)
+	receipt, entry, err := b.member.Receipt(ctx, holder, id)
 	if err != nil {
 		return o, err
 	}
 	o = exchange.Overdue{Access: receipt.Index, Holder: holder, Requester: entry.Access.Requester}
-	body, gap, err := b.party.BodyOf(entry)
+	body, gap, err := b.member.BodyOf(entry)
 	if err != nil || gap != "" {
 		return o, err
 	}
-	q, err := party.ReadUnverified(body.Request)
+	q, err := local.ReadUnverified(body.Request)
 	o.Exchange, o.Item, o.Case = q.ID.String(), body.Item, body.Case
 	return o, err
 }
@@ -128,7 +128,7 @@ func (b *Broker) Dispose(ctx context.Context, system string,
 				Msg:  "this department received no data in this access",
 				Hint: "see GET /api/v1/disposals for what is due", Err: err}
 		}
-		keys = append(keys, party.BodyKey(holder, id))
+		keys = append(keys, local.BodyKey(holder, id))
 	}
 	var changes []records.Change
 	for _, key := range keys {
@@ -137,24 +137,24 @@ func (b *Broker) Dispose(ctx context.Context, system string,
 		}
 		changes = append(changes, b.disposals.Schedule(key, f.How))
 	}
-	b.party.Crash("disposal-before-certificate")
+	b.member.Crash("disposal-before-certificate")
 	if err := b.retention.end(keys, changes...); err != nil {
 		return c, err
 	}
-	b.disposals.Tell(ctx, keys)
-	b.party.Trace(ctx)
-	b.party.Log.Info("data disposed of", "system", system, "accesses", len(f.Accesses), "how", string(f.How))
-	return exchange.Certified{By: b.party.Clock().Add(certifyWithin)}, nil
+	b.disposals.Notify(ctx, keys)
+	b.member.Trace(ctx)
+	b.member.Log.Info("data disposed of", "system", system, "accesses", len(f.Accesses), "how", string(f.How))
+	return exchange.Certified{By: b.member.Clock().Add(certifyWithin)}, nil
 }
 
 // CertifyLoop appends the certificates of disposals when their time has come, until ctx ends.
 func (b *Broker) CertifyLoop(ctx context.Context) {
-	b.queues.disposals.Every(ctx, b.party.Log, certifyEvery, "failed to record disposal certificates", b.certify)
+	b.queues.disposals.Every(ctx, b.member.Log, certifyEvery, "failed to record disposal certificates", b.certify)
 }
 
 // certify appends what is due in any order: after a stop that can be much at once.
 func (b *Broker) certify(ctx context.Context) error {
-	now := b.party.Clock()
+	now := b.member.Clock()
 	return b.queues.disposals.RunOnce(ctx, func(ctx context.Context, job stampedJob) error {
 		if err := b.disposals.Finish(job.Key); err != nil {
 			return err
@@ -172,8 +172,8 @@ var errNothingGot = errors.New("the entry is not a response to this department")
 
 // got returns the access at an index of the ledger, if this department was answered in it.
 func (b *Broker) got(at uint64) (holder exchange.Dept, id ledger.ID, err error) {
-	leaf, e, err := b.party.EntryAt(at)
-	if err == nil && (e.Access == nil || leaf.Result != ledger.Committed || e.Access.Requester != b.party.Self || e.Access.Outcome != exchange.Allowed) {
+	leaf, e, err := b.member.EntryAt(at)
+	if err == nil && (e.Access == nil || leaf.Result != ledger.Committed || e.Access.Requester != b.member.Self || e.Access.Outcome != exchange.Allowed) {
 		err = errNothingGot
 	}
 	return e.Author, e.ID, err
@@ -182,15 +182,15 @@ func (b *Broker) got(at uint64) (holder exchange.Dept, id ledger.ID, err error) 
 // discard deletes this node's copy of an answer, and what was said about its values. That
 // the person has to be told stays.
 func (b *Broker) discard(holder exchange.Dept, id ledger.ID) error {
-	_, e, err := b.party.Access(holder, id)
+	_, e, err := b.member.Access(holder, id)
 	if err != nil {
 		return err
 	}
-	body, _, err := b.party.BodyOf(e)
+	body, _, err := b.member.BodyOf(e)
 	if err != nil {
 		return err
 	}
-	return b.party.Lifecycle.Dispose(lifecycle.Access{Entry: e, Committed: true, Request: body.Request})
+	return b.member.Lifecycle.Dispose(lifecycle.Access{Entry: e, Committed: true, Request: body.Request})
 }
 
 func (b *Broker) isRetained(key []byte) (bool, error) {
@@ -202,7 +202,7 @@ func (b *Broker) isRetained(key []byte) (bool, error) {
 // its author got, and for nothing else.
 func (b *Broker) Disposed(by exchange.Dept, entries []ledger.ID) error {
 	for _, id := range entries {
-		key := party.BodyKey(b.party.Self, id)
+		key := local.BodyKey(b.member.Self, id)
 		_, kept, err := b.tables.retained.Get(key)
 		if err != nil {
 			return err
@@ -210,7 +210,7 @@ func (b *Broker) Disposed(by exchange.Dept, entries []ledger.ID) error {
 		if !kept { // a start may tell of a certificate again
 			continue
 		}
-		_, e, err := b.party.Access(b.party.Self, id)
+		_, e, err := b.member.Access(b.member.Self, id)
 		if err == nil && e.Access.Requester == by {
 			err = b.retention.end([][]byte{key}, b.expiry.disposed(e)...)
 		}

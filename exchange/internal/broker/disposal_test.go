@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -173,7 +173,7 @@ func TestRetention(t *testing.T) {
 	from := time.Date(2026, 1, 31, 9, 0, 0, 0, time.UTC)
 	for span, want := range map[string]time.Time{"P30D": from.AddDate(0, 0, 30), "P1Y2M": from.AddDate(1, 0, 0).AddDate(0, 2, 0), "P2W": from.AddDate(0, 0, 14),
 		"": from, "P": from, "forever": from, "P99999D": from, "PT1H": from} {
-		if got := party.AddPeriod(from, span); !got.Equal(want) {
+		if got := local.AddPeriod(from, span); !got.Equal(want) {
 			t.Errorf("%q: %s, want %s", span, got, want)
 		}
 	}

@@ -26,11 +26,11 @@ func (w *world) putParts(tree parts.Tree) {
 	var entries []ledger.Entry
 	for _, p := range tree.Parts {
 		if c := ledger.SetPart(w.engine, p); w.factRef(c.Type, c.Key).Version == 0 {
-			entries = append(entries, b.party.FactEntry(c))
+			entries = append(entries, b.member.FactEntry(c))
 		}
 	}
 	for _, e := range entries {
-		w.ok(b.party.Append(w.t.Context(), "test", e))
+		w.ok(b.member.Append(w.t.Context(), "test", e))
 	}
 }
 

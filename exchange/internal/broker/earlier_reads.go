@@ -8,8 +8,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -19,7 +19,7 @@ import (
 // The ledger commits an access only under the current rules and restrictions, so every read after their publication
 // is in an account, and every other read precedes them on the ledger.
 type earlierReads struct {
-	party *party.Party
+	member *local.Member
 
 	mu       sync.Mutex // protects the fields below
 	dayStart time.Time
@@ -59,7 +59,7 @@ func (e *earlierReads) addTo(a *account, counter dailyCounter, bundle *ledger.Fa
 // scan reads the day's unscanned leaves below end, newest first. The caller holds mu.
 func (e *earlierReads) scan(end uint64) error {
 	for i := end; i > e.scanned; i-- {
-		leaf, entry, err := e.party.EntryAt(i - 1)
+		leaf, entry, err := e.member.EntryAt(i - 1)
 		if errors.Is(err, ledger.ErrArchived) {
 			break
 		} else if err != nil {
@@ -69,7 +69,7 @@ func (e *earlierReads) scan(end uint64) error {
 			break
 		}
 		a := entry.Access
-		if a == nil || a.Holder != e.party.Self || a.Outcome == exchange.Refused || leaf.Result != ledger.Committed {
+		if a == nil || a.Holder != e.member.Self || a.Outcome == exchange.Refused || leaf.Result != ledger.Committed {
 			continue
 		}
 		if err := e.record(entry); err != nil {
@@ -82,24 +82,24 @@ func (e *earlierReads) scan(end uint64) error {
 
 // record files an access under its operator and its unit. Without its body, as after an erasure, both are unknown.
 func (e *earlierReads) record(entry ledger.Entry) error {
-	body, gap, err := e.party.BodyOf(entry)
+	body, gap, err := e.member.BodyOf(entry)
 	if err != nil || gap != "" {
 		return err
 	}
-	q, err := party.ReadUnverified(body.Request)
+	q, err := local.ReadUnverified(body.Request)
 	if err != nil {
 		return err
 	}
 	for _, counter := range []dailyCounter{operatorCounter(q), unitCounter(q)} {
-		e.reads[counter] = append(e.reads[counter], e.party.Engine.Sum(q.ID[:]))
+		e.reads[counter] = append(e.reads[counter], e.member.Engine.Sum(q.ID[:]))
 	}
 	return nil
 }
 
-func operatorCounter(q grounds.Request) dailyCounter {
+func operatorCounter(q decision.Request) dailyCounter {
 	return dailyCounter{requester: q.Requester, item: q.Item, operator: q.Operator.Operator}
 }
 
-func unitCounter(q grounds.Request) dailyCounter {
+func unitCounter(q decision.Request) dailyCounter {
 	return dailyCounter{requester: q.Requester, item: q.Item, unit: q.Operator.Unit}
 }

@@ -13,7 +13,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -58,7 +58,7 @@ func verdict(t *testing.T, id string, v authority.Verdict) ledger.FactChange {
 func (w *world) review(t *testing.T, by exchange.Dept, c ledger.FactChange) ledger.Result {
 	t.Helper()
 	b := w.sites[by].broker
-	placed := must[ledger.Placed](t)(b.party.Ledger.Append(t.Context(), b.party.FactEntry(c)))
+	placed := must[ledger.Placed](t)(b.member.Ledger.Append(t.Context(), b.member.FactEntry(c)))
 	w.delivered()
 	return placed.Result
 }
@@ -238,8 +238,8 @@ func (w *world) forge(f exchange.EmergencyForm, change func(*authority.Record, *
 	w.t.Helper()
 	b := w.sites[asker].broker
 	id := ledger.NewID()
-	salt := must[gm.Digest](w.t)(b.party.Keys.LocalTag("incident", []byte(string(f.Provider)+"\x00"+string(f.Incident)+"\x00"+party.SubjectKey(f.Subject))))
-	officer, second := b.party.OperatorProof(f.Officer, false), b.party.OperatorProof(f.Second, true)
+	salt := must[gm.Digest](w.t)(b.member.Keys.LocalTag("incident", []byte(string(f.Provider)+"\x00"+string(f.Incident)+"\x00"+local.SubjectKey(f.Subject))))
+	officer, second := b.member.OperatorProof(f.Officer, false), b.member.OperatorProof(f.Second, true)
 	record := must[authority.Record](w.t)(authority.FromEmergency(id, asker, f, officer.Ticket(), second.Ticket(), salt, profile.CN(), w.now()))
 	shown := ledger.FactChange{Type: ledger.FactEmergency, Key: id.String(), Action: ledger.Set, Provider: holder, Grantee: asker,
 		NotBefore: record.NotBefore, NotAfter: record.NotAfter, Commitment: record.Tag(w.engine)}

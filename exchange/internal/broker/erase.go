@@ -8,10 +8,10 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/lifecycle"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -51,7 +51,7 @@ func (b *Broker) EraseLoop(ctx context.Context) {
 		}
 		return b.erased
 	}
-	jobs.WhileBusy(ctx, b.party.Log, eraseEvery, "failed to delete erased details", idle, b.erasePending)
+	jobs.WhileBusy(ctx, b.member.Log, eraseEvery, "failed to delete erased details", idle, b.erasePending)
 }
 
 func (b *Broker) erasePending(ctx context.Context) error {
@@ -80,7 +80,7 @@ func (b *Broker) erasePending(ctx context.Context) error {
 // in the place of the erased one. It lies in the same file, so an older copy of that
 // file brings back neither without the other.
 func (b *Broker) isForgotten(holder exchange.Dept, entry ledger.ID) (bool, error) {
-	sealed, ok, err := b.party.Bodies.Get(party.BodyKey(holder, entry))
+	sealed, ok, err := b.member.Bodies.Get(local.BodyKey(holder, entry))
 	return ok && len(sealed) == 0, err
 }
 
@@ -93,31 +93,31 @@ func (b *Broker) Forget(holder exchange.Dept, id ledger.ID) error {
 	if done, err := b.isForgotten(holder, id); done || err != nil {
 		return err
 	}
-	leaf, entry, err := b.party.Access(holder, id)
+	leaf, entry, err := b.member.Access(holder, id)
 	if err != nil {
 		return err
 	}
-	if entry.Access.Holder != b.party.Self && entry.Access.Requester != b.party.Self {
+	if entry.Access.Holder != b.member.Self && entry.Access.Requester != b.member.Self {
 		return nil
 	}
-	sealed, kept, err := b.party.Bodies.Get(party.BodyKey(holder, id))
+	sealed, kept, err := b.member.Bodies.Get(local.BodyKey(holder, id))
 	if err != nil {
 		return err
 	}
 	access := lifecycle.Access{Entry: entry, Committed: leaf.Result == ledger.Committed}
 	if kept { // without the request, what belongs to it is searched for
-		if d, _, _, err := b.party.UnsealBody(id, sealed); err == nil {
+		if d, _, _, err := b.member.UnsealBody(id, sealed); err == nil {
 			access.Request = d.Request
 		}
 	}
-	return b.party.Lifecycle.Erase(access)
+	return b.member.Lifecycle.Erase(access)
 }
 
 // forgetPrepared empties the outbox record of a holder's access. What is left refuses
 // the same request when it comes again; without it, it would be decided anew.
 func (b *Broker) forgetPrepared(id ledger.ID, a *ledger.Access, msg []byte) error {
 	keys := [][]byte{outboxKey(a.Requester, ledger.ID{}, a.Request, true)}
-	if q, err := party.ReadUnverified(msg); err == nil {
+	if q, err := local.ReadUnverified(msg); err == nil {
 		keys = append(keys, outboxKey(a.Requester, q.ID, a.Request, false))
 	} else if err := b.tables.outbox.Each(func(key, raw []byte) error {
 		var p prepared
@@ -170,14 +170,14 @@ func (b *Broker) forgetAnswer(id ledger.ID, a *ledger.Access, msg []byte, withNo
 		}
 	}
 	defer b.notices.Lock(request)()
-	b.party.Crash("erase-before-answer")
+	b.member.Crash("erase-before-answer")
 	gone := b.tables.unsetAnswer(request)
 	was, _, err := b.tables.answers.Get(request[:])
 	if err != nil {
 		return err
 	}
 	for _, l := range was.Answer.licences() {
-		gone = append(gone, b.lapses.drop(l, request)...)
+		gone = append(gone, b.licenceEvents.drop(l, request)...)
 	}
 	if withNotice {
 		notice, err := b.notices.Erase(request)
@@ -194,7 +194,7 @@ func (b *Broker) forgetAnswer(id ledger.ID, a *ledger.Access, msg []byte, withNo
 // answer does not tell is searched for among all of them.
 func (b *Broker) askedAs(id ledger.ID, a *ledger.Access, msg []byte) (key []byte, request ledger.ID, err error) {
 	var was storedAnswer
-	if q, err := party.ReadUnverified(msg); err == nil && q.Watch {
+	if q, err := local.ReadUnverified(msg); err == nil && q.Watch {
 		return nil, id, nil // a watch has many accesses; the notice of each is under its entry's id
 	} else if err == nil {
 		request = q.ID
@@ -216,8 +216,8 @@ func (b *Broker) askedAs(id ledger.ID, a *ledger.Access, msg []byte) (key []byte
 	}
 	// Anybody can copy the digest of a request into an entry of its own and erase that.
 	key, q, err := b.tables.requests.Find(func(v *storedRequest) bool {
-		q, err := party.ReadUnverified(v.Request)
-		return err == nil && q.Holder == a.Holder && grounds.Digest(b.party.Engine, v.Request) == a.Request
+		q, err := local.ReadUnverified(v.Request)
+		return err == nil && q.Holder == a.Holder && decision.Digest(b.member.Engine, v.Request) == a.Request
 	})
 	if key != nil {
 		request = q.ID

@@ -13,7 +13,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 )
@@ -21,7 +21,7 @@ import (
 // erase puts the erasure of a holder's access on the ledger, by a department.
 func (w *world) erase(by exchange.Dept, id ledger.ID) {
 	w.t.Helper()
-	w.ok(w.sites[by].broker.party.Append(w.t.Context(), "test", w.erasure(by, id)))
+	w.ok(w.sites[by].broker.member.Append(w.t.Context(), "test", w.erasure(by, id)))
 	w.delivered()
 }
 
@@ -51,7 +51,7 @@ func (s *site) detailed() []string {
 			plain, err := s.keys.OpenLocal(kind, key, raw)
 			found[kind] = found[kind] || tells(raw) || err == nil && tells(plain)
 			if kind == store.KindBody && len(raw) > 0 {
-				_, body, _, err := s.broker.party.UnsealBody(ledger.ID(key[:16]), raw)
+				_, body, _, err := s.broker.member.UnsealBody(ledger.ID(key[:16]), raw)
 				found[kind] = found[kind] || err == nil && tells(body)
 			}
 			var p prepared
@@ -109,7 +109,7 @@ func TestErasedEverywhere(t *testing.T) {
 				w.erase(asker, entry)
 				// From the entry on nobody is told, be the detail deleted already or not.
 				for _, dept := range []exchange.Dept{holder, asker} {
-					if _, ok, err := w.sites[dept].broker.party.Body(holder, entry); ok || err != nil {
+					if _, ok, err := w.sites[dept].broker.member.Body(holder, entry); ok || err != nil {
 						t.Errorf("%s discloses an erased detail: %v", dept, err)
 					}
 				}
@@ -154,7 +154,7 @@ func TestHoldsUntilErased(t *testing.T) {
 		}
 		w.delivered()
 		id := w.accesses(holder)[0].id
-		_, access, err := w.sites[asker].broker.party.Access(holder, id)
+		_, access, err := w.sites[asker].broker.member.Access(holder, id)
 		w.ok(err)
 		w.wantDetail(asker, store.KindIdempotency)
 		want := map[exchange.Dept]bool{asker: true, holder: true, other: false}
@@ -218,7 +218,7 @@ func TestErasureSurvives(t *testing.T) {
 		"keys away": func(_ *world, s *site, _ ledger.ID) {
 			s.reconfigure(func(c *siteConfig) {
 				c.Keys, c.Openers = keysAway{c.Keys},
-					func() []party.Opener { return nil }
+					func() []local.Opener { return nil }
 			})
 		},
 		"older copy": func(w *world, s *site, entry ledger.ID) {
@@ -260,7 +260,7 @@ func TestErasureSurvives(t *testing.T) {
 }
 
 // keysAway is a keyring whose agent does not answer.
-type keysAway struct{ party.Keys }
+type keysAway struct{ local.Keys }
 
 func (keysAway) OpenLocal(string, []byte, []byte) ([]byte, error) {
 	return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeKeys}
@@ -281,7 +281,7 @@ func TestErasedWithoutItsKey(t *testing.T) {
 		w.erase(asker, entry)
 		for _, dept := range []exchange.Dept{holder, asker} {
 			s := w.sites[dept]
-			s.broker.party.Openers = func() []party.Opener { return nil }
+			s.broker.member.Openers = func() []local.Opener { return nil }
 			w.ok(s.broker.Forget(holder, entry))
 			s.restart()
 			w.wantDetail(dept)
@@ -306,7 +306,7 @@ func TestOthersStay(t *testing.T) {
 		if d := cmp.Diff(second, again); d != "" {
 			t.Errorf("the other answer (-before +after):\n%s", d)
 		}
-		if _, ok, err := w.sites[holder].broker.party.Body(holder, entryOf(t, second)); !ok || err != nil {
+		if _, ok, err := w.sites[holder].broker.member.Body(holder, entryOf(t, second)); !ok || err != nil {
 			t.Errorf("the other detail: %v, %v", ok, err)
 		}
 	})
@@ -323,8 +323,8 @@ func TestErasedByACopyist(t *testing.T) {
 		access.Holder, access.Outcome, access.Response, access.Size = other, exchange.Refused, gm.Digest{}, 0
 		id := ledger.NewID()
 		b := w.sites[other].broker
-		w.ok(b.party.Append(t.Context(), "copy", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAccess, ID: id, Author: other, Origin: w.now().UnixMilli(), Access: &access}))
-		w.ok(b.party.Append(t.Context(), "erase", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: ledger.NewID(), Author: other,
+		w.ok(b.member.Append(t.Context(), "copy", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAccess, ID: id, Author: other, Origin: w.now().UnixMilli(), Access: &access}))
+		w.ok(b.member.Append(t.Context(), "erase", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: ledger.NewID(), Author: other,
 			Origin: w.now().UnixMilli(), Erase: &ledger.Erase{Holder: other, Entry: id, Reason: ledger.EraseRequest}}))
 		w.delivered()
 		w.ok(w.sites[asker].broker.Forget(other, id))

@@ -12,8 +12,9 @@ import (
 // JournalTo makes the broker commit its events to a journal, and returns the scanners that derive the others. Call it
 // before the broker serves requests.
 func (b *Broker) JournalTo(j event.Committer) []event.Scanner {
-	b.party.Journal, b.party.Asker = j, b.tables.asker
-	return []event.Scanner{{Name: "lapses", Step: b.lapses.step}, {Name: "disposals", Step: disposalEvents{b}.step}}
+	b.member.Journal, b.member.Asker = j, b.tables.asker
+	return []event.Scanner{{Name: "lapses", Step: b.licenceEvents.step},
+		{Name: "disposals", Step: disposalEvents{b}.step}}
 }
 
 // asker returns the system that received a response, or nobody once the response is gone.

@@ -14,7 +14,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
@@ -79,15 +79,15 @@ func whoSigned(c *cast) map[string]struct {
 		"by somebody of a unit": {func(w *world) {
 			w.hire(asker, authority.Operator{ID: handler, Role: "case_handler", Unit: "大学路街道"})
 		}, ""},
-		"a request that others have signed": {func(w *world) { w.invents(func(*grounds.Request) *keyring.Keyring { return w.members[other].keys }) }, verify.ReasonRequest},
+		"a request that others have signed": {func(w *world) { w.invents(func(*decision.Request) *keyring.Keyring { return w.members[other].keys }) }, verify.ReasonRequest},
 		"a request under another's certificate": {func(w *world) {
-			w.invents(func(q *grounds.Request) *keyring.Keyring {
+			w.invents(func(q *decision.Request) *keyring.Keyring {
 				q.RequesterCert = w.engine.Sum(w.members[other].sign)
 				return w.members[other].keys
 			})
 		}, verify.ReasonRequest},
 		"a request of another ledger": {func(w *world) {
-			w.invents(func(q *grounds.Request) *keyring.Keyring { q.Origin = "elsewhere"; return w.members[asker].keys })
+			w.invents(func(q *decision.Request) *keyring.Keyring { q.Origin = "elsewhere"; return w.members[asker].keys })
 		}, verify.ReasonRequest},
 		"a detail that says something else": {func(w *world) { w.lies(lie{body: func(b *ledger.Body) { b.Purpose = "statistics" }}) }, verify.ReasonRequest},
 		"a detail with another's signature": {func(w *world) { w.lies(lie{body: func(b *ledger.Body) { b.Signed = []exchange.Operator{handler} }}) }, verify.ReasonRequest},
@@ -139,12 +139,12 @@ func whoSigned(c *cast) map[string]struct {
 		"denied as nobody who is on it":              {func(w *world) { w.lies(saying(exchange.DenyOperator, "")) }, verify.ReasonDecision},
 		"denied after a strike":                      {func(w *world) { w.strike(asker, handler) }, ""},
 		"answered after a strike":                    {answered(func(w *world) { w.strike(asker, handler) }), verify.ReasonDecision},
-		"signed by the operator":                     {answersSigned(signAlone, func(*grounds.Request) {}), ""},
-		"signed in a batch":                          {answersSigned(signInBatch, func(*grounds.Request) {}), ""},
+		"signed by the operator":                     {answersSigned(signAlone, func(*decision.Request) {}), ""},
+		"signed in a batch":                          {answersSigned(signInBatch, func(*decision.Request) {}), ""},
 		"answered on an invalid signature": {answersSigned(signAlone,
-			func(r *grounds.Request) { r.Operator.SignedAt-- }), verify.ReasonDecision},
+			func(r *decision.Request) { r.Operator.SignedAt-- }), verify.ReasonDecision},
 		"answered outside the signed batch": {answersSigned(signInBatch,
-			func(r *grounds.Request) { r.Batch.Salt[0]++ }), verify.ReasonDecision},
+			func(r *decision.Request) { r.Batch.Salt[0]++ }), verify.ReasonDecision},
 		"answered to nobody": {answered(func(w *world) {
 			w.publish(asker, w.signedRoster(asker, 2, authority.Ticket{Operator: "op-1", Role: "case_handler", Salt: gm.Digest{1}}))
 		}), verify.ReasonDecision},

@@ -7,7 +7,7 @@ import (
 
 	"xinqiao/crypto/canon/golden"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
@@ -20,7 +20,7 @@ func (w *world) ranged(first uint64) []byte {
 	whole, next, err := l.Whole(w.t.Context(), first, 0)
 	w.ok(err)
 	fact := func(index uint64) (exchange.LedgerProof, error) { return l.Under(index, whole.Size) }
-	rests := func(a *ledger.Access, b ledger.Body) ([]uint64, error) { return grounds.Proving(w.engine, l, a, b) }
+	rests := func(a *ledger.Access, b ledger.Body) ([]uint64, error) { return decision.Proving(w.engine, l, a, b) }
 	var file bytes.Buffer
 	_, err = verify.ExportRange(&file, w.engine, w.members[holder].keys, verify.RangeSelection{Range: verify.Range{First: first, Next: next}, Exporter: holder, Created: s.Created,
 		Note: whole.Note, Edge: whole.Edge, Path: whole.Path, Certificates: s.Certificates, Rests: rests, Fact: fact,

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
@@ -44,7 +44,7 @@ func (w *world) lies(l lie) {
 // saying is a denial for one reason.
 func saying(code exchange.Code, detail string) lie {
 	list := []exchange.Reason{{Code: code, Detail: detail}}
-	return lie{refuse: true, body: func(b *ledger.Body) { b.Reasons = list }, response: func(_ *world, r *grounds.Response) { r.Reasons = list }}
+	return lie{refuse: true, body: func(b *ledger.Body) { b.Reasons = list }, response: func(_ *world, r *decision.Response) { r.Reasons = list }}
 }
 
 // wantConvicted wants evidence about all accesses, with more entries beside them, to fail.

@@ -10,7 +10,7 @@ import (
 
 	"xinqiao/crypto/canon/golden"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
@@ -41,7 +41,7 @@ func (w *world) selection() verify.Selection {
 			continue
 		}
 		s.Proofs = append(s.Proofs, must[exchange.LedgerProof](w.t)(l.Proof(w.t.Context(), index)))
-		raw, ok, err := b.party.Body(holder, e.ID)
+		raw, ok, err := b.member.Body(holder, e.ID)
 		w.ok(err)
 		if lied, told := w.told[e.Access.Body]; told {
 			raw, ok = lied, true
@@ -52,7 +52,7 @@ func (w *world) selection() verify.Selection {
 		s.Bodies[index] = raw
 		body, _, err := ledger.DecodeBody(w.engine, raw)
 		w.ok(err)
-		for _, at := range must[[]uint64](w.t)(grounds.Proving(w.engine, l, e.Access, body)) {
+		for _, at := range must[[]uint64](w.t)(decision.Proving(w.engine, l, e.Access, body)) {
 			facts[at] = true
 		}
 	}
@@ -191,7 +191,7 @@ func TestDeniedByOldRules(t *testing.T) {
 				w.publishRule()
 				var newer uint64
 				list := []exchange.Reason{test.reason}
-				l := lie{refuse: true, body: func(b *ledger.Body) { b.Reasons = list }, response: func(_ *world, r *grounds.Response) { r.Reasons = list },
+				l := lie{refuse: true, body: func(b *ledger.Body) { b.Reasons = list }, response: func(_ *world, r *decision.Response) { r.Reasons = list },
 					access: func(w *world, a *ledger.Access) { newer = test.basis(w, &a.Basis) }}
 				w.ask = func(ctx context.Context, _, _ exchange.Dept, msg []byte) ([]byte, error) {
 					return l.answer(ctx, w, msg)
@@ -233,7 +233,7 @@ func TestLiesInEvidence(t *testing.T) {
 	older := func(w *world, slot ledger.Slot, a *ledger.Access) { a.Basis.At(slot).Version-- }
 	denies := func(code exchange.Code, detail string) lie {
 		list := []exchange.Reason{{Code: code, Detail: detail}}
-		return lie{refuse: true, body: func(b *ledger.Body) { b.Reasons = list }, response: func(_ *world, r *grounds.Response) { r.Reasons = list }}
+		return lie{refuse: true, body: func(b *ledger.Body) { b.Reasons = list }, response: func(_ *world, r *decision.Response) { r.Reasons = list }}
 	}
 	for name, test := range map[string]struct {
 		lie   lie

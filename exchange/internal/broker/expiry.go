@@ -7,8 +7,8 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
@@ -21,7 +21,7 @@ const outboxLife = 25 * time.Hour
 // expiry deletes the records of an exchange that nothing needs any more. Details, notices and the responses that
 // await disposal are not among them.
 type expiry struct {
-	party  *party.Party
+	member *local.Member
 	tables tables
 
 	outbox *records.Timers // by outbox key; with an entry's id, only that entry's response is to go
@@ -30,8 +30,8 @@ type expiry struct {
 	tasks  *records.Timers // by task
 }
 
-func newExpiry(p *party.Party, t tables) *expiry {
-	e := &expiry{party: p, tables: t}
+func newExpiry(p *local.Member, t tables) *expiry {
+	e := &expiry{member: p, tables: t}
 	e.outbox = records.NewTimers("outbox", t.outbox, func(key, raw []byte) ([]records.Timer, error) {
 		_, entry := decodePrepared(raw)
 		return []records.Timer{{At: outboxEnd(entry), Key: key}}, nil
@@ -41,7 +41,7 @@ func newExpiry(p *party.Party, t tables) *expiry {
 	})
 	e.keys = records.NewTimers("request-key", t.requests, e.backfillKey)
 	e.tasks = records.NewTimers("task", t.tasks, func(key, _ []byte) ([]records.Timer, error) {
-		return []records.Timer{{At: p.Clock().Add(party.KeyLife), Key: key}}, nil
+		return []records.Timer{{At: p.Clock().Add(local.KeyLife), Key: key}}, nil
 	})
 	return e
 }
@@ -49,7 +49,7 @@ func newExpiry(p *party.Party, t tables) *expiry {
 func ownKey(key []byte) string { return string(key) }
 
 func (e *expiry) expirePrepared(ctx context.Context) error {
-	now := e.party.Clock()
+	now := e.member.Clock()
 	return errors.Join(
 		e.outbox.Fire(ctx, now, ownKey, e.expireOutbox),
 		e.named.Fire(ctx, now, ownKey, func(t records.Timer) ([]records.Change, error) {
@@ -58,16 +58,16 @@ func (e *expiry) expirePrepared(ctx context.Context) error {
 }
 
 func (e *expiry) expireKeys(ctx context.Context) error {
-	return e.keys.Fire(ctx, e.party.Clock(), ownKey, e.expireKey)
+	return e.keys.Fire(ctx, e.member.Clock(), ownKey, e.expireKey)
 }
 
 func (e *expiry) expireTasks(ctx context.Context) error {
-	return e.tasks.Fire(ctx, e.party.Clock(), func(key []byte) string { return taskLock(idOf(key)) }, e.expireTask)
+	return e.tasks.Fire(ctx, e.member.Clock(), func(key []byte) string { return taskLock(idOf(key)) }, e.expireTask)
 }
 
 func (e *expiry) expireUses(ctx context.Context) error {
 	accountLock := func(key []byte) (string, error) { return string(key), nil }
-	return e.tables.uses.Sweep(ctx, e.party.Clock(), accountLock, e.tables.uses.Delete)
+	return e.tables.uses.Sweep(ctx, e.member.Clock(), accountLock, e.tables.uses.Delete)
 }
 
 func idOf(key []byte) (id ledger.ID) {
@@ -83,7 +83,7 @@ func decodePrepared(raw []byte) (p prepared, entry ledger.Entry) {
 	return p, entry
 }
 
-func outboxEnd(entry ledger.Entry) time.Time { return party.FromMillis(entry.Origin).Add(outboxLife) }
+func outboxEnd(entry ledger.Entry) time.Time { return local.FromMillis(entry.Origin).Add(outboxLife) }
 
 func (e *expiry) expireOutbox(t records.Timer) ([]records.Change, error) {
 	raw, found, err := e.tables.outbox.Get(t.Key)
@@ -103,11 +103,11 @@ func (e *expiry) expireOutbox(t records.Timer) ([]records.Change, error) {
 // disposed returns the changes by which a response leaves the outbox early, after its disposal. If its
 // request cannot be read, it stays for the rest of outboxLife.
 func (e *expiry) disposed(entry ledger.Entry) []records.Change {
-	now := e.party.Clock()
+	now := e.member.Clock()
 	if !outboxEnd(entry).After(now) {
 		return nil
 	}
-	q, err := sentRequest(e.party, entry)
+	q, err := sentRequest(e.member, entry)
 	if err != nil || q.ID.IsZero() {
 		return nil
 	}
@@ -117,18 +117,18 @@ func (e *expiry) disposed(entry ledger.Entry) []records.Change {
 
 // keyEnd returns until when the idempotency key of a request is kept at least. It outlasts the legal basis, so that
 // a retry with an expired key is denied and cannot release the data a second time.
-func keyEnd(q grounds.Request) time.Time {
-	end := party.FromMillis(q.Expires).Add(party.KeyLife)
+func keyEnd(q decision.Request) time.Time {
+	end := local.FromMillis(q.Expires).Add(local.KeyLife)
 	if q.Authority != nil {
 		if basis, err := authority.Decode(q.Authority.Record); err == nil {
-			return party.Later(end, time.Unix(basis.NotAfter, 0).Add(grounds.ClockSkew))
+			return local.Later(end, time.Unix(basis.NotAfter, 0).Add(decision.ClockSkew))
 		}
 	}
 	return end
 }
 
 func keyTimer(key []byte, a storedRequest) (records.Timer, error) {
-	q, err := party.ReadUnverified(a.Request)
+	q, err := local.ReadUnverified(a.Request)
 	return records.Timer{At: keyEnd(q), Key: key, Value: a.ID[:]}, err
 }
 
@@ -143,7 +143,7 @@ func (e *expiry) backfillKey(key, raw []byte) ([]records.Timer, error) {
 	}
 	timer, err := keyTimer(key, a)
 	if err != nil {
-		timer.At = e.party.Clock().Add(longestBasis)
+		timer.At = e.member.Clock().Add(longestBasis)
 	}
 	return []records.Timer{timer}, nil
 }
@@ -153,8 +153,8 @@ func (e *expiry) retentionEnd(a storedAnswer) (time.Time, error) {
 	if a.Answer.Outcome == exchange.Refused {
 		return time.Time{}, nil
 	}
-	_, entry, err := e.party.Access(a.Author, a.Entry)
-	return party.AddPeriod(party.FromMillis(entry.Origin), a.Answer.Retain), err
+	_, entry, err := e.member.Access(a.Author, a.Entry)
+	return local.AddPeriod(local.FromMillis(entry.Origin), a.Answer.Retain), err
 }
 
 func (e *expiry) expireKey(t records.Timer) ([]records.Change, error) {
@@ -169,7 +169,7 @@ func (e *expiry) expireKey(t records.Timer) ([]records.Change, error) {
 	if err != nil {
 		return nil, err
 	}
-	if t.At.After(e.party.Clock()) {
+	if t.At.After(e.member.Clock()) {
 		return []records.Change{e.keys.Set(t)}, nil
 	}
 	changes := []records.Change{e.tables.requests.Unset(t.Key)}
@@ -185,13 +185,13 @@ func (e *expiry) expireTask(t records.Timer) ([]records.Change, error) {
 	if err != nil || !found {
 		return nil, err
 	}
-	name, err := requestKey(e.party.Keys, was.System, was.key())
+	name, err := requestKey(e.member.Keys, was.System, was.key())
 	if err != nil {
 		return nil, err
 	}
 	_, keyKept, err := e.tables.requests.Raw().Get(name[:])
 	if was.Question != nil || keyKept {
-		t.At = e.party.Clock().Add(party.KeyLife)
+		t.At = e.member.Clock().Add(local.KeyLife)
 		return []records.Change{e.tasks.Set(t)}, err
 	}
 	return []records.Change{e.tables.tasks.Unset(t.Key)}, err

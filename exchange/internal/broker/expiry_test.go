@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/ledger/store"
 )
@@ -71,7 +71,7 @@ func TestRecordsOfAnExchangeExpire(t *testing.T) {
 				t.Errorf("retry after the outbox has expired: %s, %v", again.ID, err)
 			}
 
-			w.expire(party.KeyLife - outboxLife - time.Second)
+			w.expire(local.KeyLife - outboxLife - time.Second)
 			w.wantRows(asker, map[string]int{store.KindIdempotency: 3, store.KindAnswer: 2})
 			w.expire(time.Hour) // the allowed response keeps its key until its retention period ends
 			w.wantRows(asker, map[string]int{store.KindIdempotency: 1, store.KindAnswer: 1})
@@ -169,7 +169,7 @@ func TestEndedTasksAndAttachmentListsExpire(t *testing.T) {
 		if exchange.AsError(err).Code != exchange.CodeReleaseLate {
 			t.Errorf("a chunk of an expired response: %v", err)
 		}
-		w.expire(party.KeyLife)
+		w.expire(local.KeyLife)
 		w.wantRows(asker, map[string]int{store.KindTask: 0})
 	})
 }
@@ -182,12 +182,12 @@ func TestFollowUpChecksAreCountedUntilTheyExpire(t *testing.T) {
 		w.asks(asker, "ZJ-1") // its consent lasts three days
 		for _, step := range []struct {
 			after time.Duration
-			want  consent.Unheard
-		}{{0, consent.Unheard{All: 1}}, {6 * oneDay, consent.Unheard{All: 1}},
-			{oneDay, consent.Unheard{All: 1, Late: 1}},
-			{25 * oneDay, consent.Unheard{All: 1, Late: 1}}, {oneDay, consent.Unheard{}}} {
+			want  consent.Unconfirmed
+		}{{0, consent.Unconfirmed{All: 1}}, {6 * oneDay, consent.Unconfirmed{All: 1}},
+			{oneDay, consent.Unconfirmed{All: 1, Late: 1}},
+			{25 * oneDay, consent.Unconfirmed{All: 1, Late: 1}}, {oneDay, consent.Unconfirmed{}}} {
 			w.pass(step.after)
-			if got := countNotices(t, w.sites[holder].broker).Unheard; got != step.want {
+			if got := countNotices(t, w.sites[holder].broker).Unconfirmed; got != step.want {
 				t.Errorf("at %v: %+v, want %+v", w.now(), got, step.want)
 			}
 		}

@@ -1,7 +1,7 @@
 package broker
 
 import (
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/policy/authority"
@@ -17,7 +17,7 @@ type storedBasis struct {
 func (s *site) forgeBasis(r authority.Record) string {
 	w, id := s.w, ledger.ID(r.ID).String()
 	w.t.Helper()
-	o := authority.Opening{Record: must[[]byte](w.t)(r.Encode()), Salt: party.Nonce()}
+	o := authority.Opening{Record: must[[]byte](w.t)(r.Encode()), Salt: local.Nonce()}
 	w.ok(tableAt[storedBasis](s, store.KindAuthority).Put([]byte(id), storedBasis{Opening: o}))
 	w.ok(s.broker.consents.OpenCase(w.t.Context(), r.Case, r.Provider, r.Subject))
 	w.publish(s.dept, ledger.FactChange{Type: ledger.FactAuthority, Key: id, Action: ledger.Set, Provider: r.Provider,
@@ -32,7 +32,7 @@ func (s *site) forgeNarrowing(id string, r authority.Record) {
 	w.t.Helper()
 	stored, _, err := table.Get([]byte(id))
 	w.ok(err)
-	o := authority.Opening{Record: must[[]byte](w.t)(r.Encode()), Salt: party.Nonce()}
+	o := authority.Opening{Record: must[[]byte](w.t)(r.Encode()), Salt: local.Nonce()}
 	stored.Narrower = append(stored.Narrower, o)
 	w.ok(table.Put([]byte(id), stored))
 	var change ledger.FactChange

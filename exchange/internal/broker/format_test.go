@@ -10,9 +10,9 @@ import (
 	"xinqiao/crypto/canon/golden"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/material"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/privacy/correction"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
@@ -35,20 +35,20 @@ func fixedKey(t *testing.T) *gm.PrivateKey {
 	return key
 }
 
-func fixedRequest() grounds.Request {
+func fixedRequest() decision.Request {
 	age := exchange.View{Field: "birth_date", Mode: exchange.Predicate, Predicate: "age>=18"}
-	return grounds.Request{Suite: gm.Suite, Origin: "city.gov.example/ledger", ID: ledger.ID{0x01, 15: 0x10}, Nonce: run(0x20), Requester: "zhujian",
+	return decision.Request{Suite: gm.Suite, Origin: "city.gov.example/ledger", ID: ledger.ID{0x01, 15: 0x10}, Nonce: run(0x20), Requester: "zhujian",
 		Holder: "minzheng", RequesterCert: run(0x40), HolderCert: run(0x60), Item: "civil/marriage-record",
 		Subject: exchange.Subject{Kind: exchange.Person, ID: "990102199403120029"}, Views: []exchange.View{age}, Purpose: "housing-eligibility",
-		Matter: "000700001000", Case: grounds.CaseProof{Case: "GZ-2026-000123", Key: "0123456789abcdef0123456789abcdef", Salt: run(0x80)},
-		Operator: grounds.OperatorProof{Operator: "zj-017", Role: "case_handler", Salt: run(0xa0), Key: authority.Key{4, 64: 1}, SignedAt: 1795426199,
+		Matter: "000700001000", Case: decision.CaseProof{Case: "GZ-2026-000123", Key: "0123456789abcdef0123456789abcdef", Salt: run(0x80)},
+		Operator: decision.OperatorProof{Operator: "zj-017", Role: "case_handler", Salt: run(0xa0), Key: authority.Key{4, 64: 1}, SignedAt: 1795426199,
 			Signature: gm.Signature{5, 63: 6}, Unit: "城关镇便民服务中心"},
-		Authority: &grounds.AuthorityProof{Key: "fedcba9876543210fedcba9876543210", Record: []byte("a record"),
+		Authority: &decision.AuthorityProof{Key: "fedcba9876543210fedcba9876543210", Record: []byte("a record"),
 			Salt:  run(0xc0),
 			Wider: []authority.Opening{{Record: []byte("a wider one"), Salt: run(0xd0)}}},
 		Tag: ledger.Tag{1, 15: 2}, Epoch: "2026-11", Issued: 1795426200123, Expires: 1795426500123, Seen: 4711,
 		Expect: map[exchange.Field]string{"spouse_id_no": "990102199208250011"},
-		Supervisor: &grounds.OperatorProof{Operator: "zj-001", Role: "supervisor", Salt: run(0xe0), Key: authority.Key{4, 64: 2}, SignedAt: 1795426198,
+		Supervisor: &decision.OperatorProof{Operator: "zj-001", Role: "supervisor", Salt: run(0xe0), Key: authority.Key{4, 64: 2}, SignedAt: 1795426198,
 			Signature: gm.Signature{7, 63: 8}, Unit: "城关镇便民服务中心"}, SubjectName: "李秀英"}
 }
 
@@ -65,12 +65,12 @@ func TestFormat(t *testing.T) {
 	golden.Value(t, "request-params", newer)
 	newer.Batch = &exchange.BatchProof{Root: run(0x11), Salt: run(0x31), Index: 1, Size: 2, Path: [][32]byte{run(0x51)}}
 	golden.Value(t, "request-batch", newer)
-	newer.Deferral = &grounds.Deferral{Reason: exchange.ObstructsDuty, Until: 1811808000000}
+	newer.Deferral = &decision.Deferral{Reason: exchange.ObstructsDuty, Until: 1811808000000}
 	golden.Value(t, "request-deferral", newer)
-	newer.Admission = &grounds.Admission{Entry: ledger.ID{1, 15: 3}, Request: []byte("a request")}
+	newer.Admission = &decision.Admission{Entry: ledger.ID{1, 15: 3}, Request: []byte("a request")}
 	golden.Whole(t, "request-match", newer)
-	golden.Whole(t, "signed", grounds.Signed{Body: []byte("a body"), Sig: gm.Signature{1, 63: 2}})
-	resp := grounds.Response{Suite: gm.Suite, Request: run(1), Entry: ledger.ID{1, 15: 3}, Holder: "minzheng", Requester: "zhujian",
+	golden.Whole(t, "signed", decision.Signed{Body: []byte("a body"), Sig: gm.Signature{1, 63: 2}})
+	resp := decision.Response{Suite: gm.Suite, Request: run(1), Entry: ledger.ID{1, 15: 3}, Holder: "minzheng", Requester: "zhujian",
 		Outcome: exchange.Refused, AsOf: 1795426201000, Retain: "P30D", Annotations: [][]byte{[]byte("a note")},
 		Presentation: &material.Presentation{Body: []byte("a material"), Sig: gm.Signature{3, 63: 4}, SubjectSalt: run(5),
 			Disclosed: []material.Disclosure{{Salt: run(6), Field: "marital_status", Value: "已婚"}},
@@ -119,7 +119,7 @@ func TestFormat(t *testing.T) {
 	golden.Whole(t, "catalogue-contracts", items)
 	golden.Whole(t, "word", correction.Message{Suite: gm.Suite, Salt: run(0x20), ID: ledger.ID{1, 15: 4}, Entry: ledger.ID{1, 15: 3}, Field: "marital_status", State: exchange.CorrectionKept, At: 1795426200123,
 		Value: "离异", Evidence: []string{strings.Repeat("a5", 32)}, Wish: "更正", Reason: "已核实"})
-	golden.Whole(t, "status", material.Standings{Suspended: bytes.Repeat([]byte{7}, 16), Revoked: bytes.Repeat([]byte{8}, 32), Replaced: bytes.Repeat([]byte{9}, 16),
+	golden.Whole(t, "status", material.StatusList{Suspended: bytes.Repeat([]byte{7}, 16), Revoked: bytes.Repeat([]byte{8}, 32), Replaced: bytes.Repeat([]byte{9}, 16),
 		Resumed: bytes.Repeat([]byte{10}, 16)})
 }
 
@@ -131,13 +131,13 @@ func TestFormatOmitted(t *testing.T) {
 		v    any
 		want string
 	}{
-		"case":      {grounds.CaseProof{Case: "1"}, "a2016131035820" + strings.Repeat("00", 32)},
-		"operator":  {grounds.OperatorProof{Operator: "1"}, "a2016131035820" + strings.Repeat("00", 32)},
-		"authority": {grounds.AuthorityProof{Key: "1"}, "a301613102f6035820" + strings.Repeat("00", 32)},
+		"case":      {decision.CaseProof{Case: "1"}, "a2016131035820" + strings.Repeat("00", 32)},
+		"operator":  {decision.OperatorProof{Operator: "1"}, "a2016131035820" + strings.Repeat("00", 32)},
+		"authority": {decision.AuthorityProof{Key: "1"}, "a301613102f6035820" + strings.Repeat("00", 32)},
 		"view":      {exchange.View{Field: "f", Mode: exchange.Value}, "a20161660205"},
 		"reason":    {exchange.Reason{Code: "X"}, "a1016158"},
 		"reply":     {reply{}, "a10150" + strings.Repeat("00", 16)},
-		"status":    {material.Standings{}, "a0"},
+		"status":    {material.StatusList{}, "a0"},
 	} {
 		if got := hex.EncodeToString(canon.MustMarshal(c.v)); got != c.want {
 			t.Errorf("%s is encoded as %s and was %s", name, got, c.want)
@@ -147,7 +147,7 @@ func TestFormatOmitted(t *testing.T) {
 	whole := fixedRequest()
 	bare := whole
 	bare.Authority, bare.Seen, bare.Expect, bare.Supervisor, bare.SubjectName = nil, 0, nil, nil, ""
-	for to, from := range map[*map[uint64]any]grounds.Request{&all: whole, &q: bare} {
+	for to, from := range map[*map[uint64]any]decision.Request{&all: whole, &q: bare} {
 		if err := canon.Unmarshal(canon.MustMarshal(from), to); err != nil {
 			t.Fatal(err)
 		}
@@ -163,32 +163,32 @@ func TestFormatSignatures(t *testing.T) {
 	t.Parallel()
 	key := fixedKey(t)
 	for name, domain := range map[string]string{"request-signed": "xinqiao/ask/v1", "response-signed": "xinqiao/answer/v1"} {
-		body := map[string]any{"request-signed": fixedRequest(), "response-signed": grounds.Response{Suite: gm.Suite, Outcome: exchange.NoRecord}}[name]
+		body := map[string]any{"request-signed": fixedRequest(), "response-signed": decision.Response{Suite: gm.Suite, Outcome: exchange.NoRecord}}[name]
 		msg := golden.Bytes(t, name, func() []byte {
 			b := canon.MustMarshal(body)
 			sig, err := gm.Emmansun().Sign(key, gm.Preimage(domain, b))
 			if err != nil {
 				t.Fatal(err)
 			}
-			return canon.MustMarshal(grounds.Signed{Body: b, Sig: sig})
+			return canon.MustMarshal(decision.Signed{Body: b, Sig: sig})
 		})
 		open := func(e gm.Engine, msg []byte) error {
 			if name == "request-signed" {
-				var q grounds.Request
-				return party.OpenSigned(e, key.Public(), grounds.DomainRequest, msg, &q)
+				var q decision.Request
+				return local.OpenSigned(e, key.Public(), decision.DomainRequest, msg, &q)
 			}
-			var r grounds.Response
-			return party.OpenSigned(e, key.Public(), domainResponse, msg, &r)
+			var r decision.Response
+			return local.OpenSigned(e, key.Public(), domainResponse, msg, &r)
 		}
 		for _, e := range []gm.Engine{gm.Emmansun(), gm.Tjfoc()} {
 			if err := open(e, msg); err != nil {
 				t.Errorf("%s, %s: %v", name, e.Name(), err)
 			}
-			var s grounds.Signed
+			var s decision.Signed
 			if err := canon.Unmarshal(msg, &s); err != nil {
 				t.Fatal(err)
 			}
-			for _, other := range []string{grounds.DomainRequest, domainResponse, ledger.DomainFrame} {
+			for _, other := range []string{decision.DomainRequest, domainResponse, ledger.DomainFrame} {
 				if e.Verify(key.Public(), gm.Preimage(other, s.Body), s.Sig) != (other == domain) {
 					t.Errorf("%s, %s: the verdict in domain %s", name, e.Name(), other)
 				}
@@ -208,9 +208,9 @@ func TestFormatSignatures(t *testing.T) {
 func TestFormatCommitments(t *testing.T) {
 	t.Parallel()
 	e := gm.Emmansun()
-	msg := canon.MustMarshal(grounds.Signed{Body: canon.MustMarshal(fixedRequest()), Sig: gm.Signature{1, 63: 2}})
-	digest, entry := grounds.Digest(e, msg), ledger.ID{1, 15: 3}
-	commitment := grounds.CaseCommitment(e, run(0x80), "GZ-2026-000123", "minzheng")
+	msg := canon.MustMarshal(decision.Signed{Body: canon.MustMarshal(fixedRequest()), Sig: gm.Signature{1, 63: 2}})
+	digest, entry := decision.Digest(e, msg), ledger.ID{1, 15: 3}
+	commitment := decision.CaseCommitment(e, run(0x80), "GZ-2026-000123", "minzheng")
 	if got := e.Sum([]byte("SM-1\x00xinqiao/request/v1\x00"), msg); digest != got {
 		t.Errorf("digest of a request: %x, want %x", digest, got)
 	}
@@ -225,7 +225,7 @@ func TestFormatCommitments(t *testing.T) {
 	if got, want := ledger.BodyContext(entry), append([]byte("SM-1\x00xinqiao/body/v1\x00"), entry[:]...); !bytes.Equal(got, want) {
 		t.Errorf("context of a body: %x, want %x", got, want)
 	}
-	if got := party.SubjectKey(fixedRequest().Subject); got != "person\x00990102199403120029" {
+	if got := local.SubjectKey(fixedRequest().Subject); got != "person\x00990102199403120029" {
 		t.Errorf("what a tag is made of: %q", got)
 	}
 }

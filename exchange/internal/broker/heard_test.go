@@ -54,7 +54,7 @@ func TestWhoHasHeard(t *testing.T) {
 				t.Errorf("%s by the person themselves: %d viewings, %d before", done, n, before+1)
 			}
 		}
-		id, another, tickets := w.consent(5), w.consent(5), b.party.Roster
+		id, another, tickets := w.consent(5), w.consent(5), b.member.Roster
 		none := func() []authority.Ticket { return nil }
 		wantYes := func(when string, counts bool) {
 			t.Helper()
@@ -62,12 +62,12 @@ func TestWhoHasHeard(t *testing.T) {
 				t.Errorf("a yes %s: %v", when, err)
 			}
 		}
-		b.party.Roster = none
+		b.member.Roster = none
 		wantYes("while the roster's names are lost", false)
 		w.ok(withdraw(exchange.Heard{By: "op-none"}, id))
 		w.publish(asker, ledger.FactChange{Type: ledger.FactRoster, Key: string(asker), Action: ledger.Withdraw})
 		wantYes("at a department that asks nobody anything", true)
-		b.party.Roster = tickets
+		b.member.Roster = tickets
 		wantYes("once the roster has ended", false)
 		w.ok(withdraw(exchange.Heard{By: "op-none"}, another))
 	})

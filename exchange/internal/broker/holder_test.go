@@ -11,9 +11,9 @@ import (
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/material"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/policy"
@@ -24,7 +24,7 @@ import (
 type lie struct {
 	material func(w *world) material.Material
 	views    func([]exchange.View) []exchange.View
-	response func(w *world, r *grounds.Response)
+	response func(w *world, r *decision.Response)
 	signer   exchange.Dept // of the response
 	sealTo   exchange.Dept
 	context  func(request gm.Digest, entry ledger.ID) []byte
@@ -37,13 +37,13 @@ type lie struct {
 // answer is the lying holder's node: it appends an entry that the ledger takes,
 // and answers.
 func (l lie) answer(ctx context.Context, w *world, msg []byte) ([]byte, error) {
-	b, q := w.sites[holder].broker, must[grounds.Request](w.t)(party.ReadUnverified(msg))
+	b, q := w.sites[holder].broker, must[decision.Request](w.t)(local.ReadUnverified(msg))
 	r := must[inputs](w.t)(b.readInputs(ctx, q))
 	id := ledger.NewID()
-	digest := grounds.Digest(w.engine, msg)
-	resp := grounds.Response{Suite: gm.Suite, Request: digest, Entry: id, Holder: holder, Requester: asker, Outcome: exchange.Allowed, AsOf: w.now().UnixMilli()}
+	digest := decision.Digest(w.engine, msg)
+	resp := decision.Response{Suite: gm.Suite, Request: digest, Entry: id, Holder: holder, Requester: asker, Outcome: exchange.Allowed, AsOf: w.now().UnixMilli()}
 	body := q.Detail()
-	body.Salt, body.Request, body.Beside, body.Emergencies, body.Rule = party.Nonce(), msg, r.Beside, r.Emergencies, policy.Decide(r.Facts).Rule
+	body.Salt, body.Request, body.Beside, body.Emergencies, body.Rule = local.Nonce(), msg, r.Beside, r.Emergencies, policy.Decide(r.Facts).Rule
 	if l.refuse {
 		resp.Outcome, resp.Reasons = exchange.Refused, []exchange.Reason{{Code: exchange.DenyCase}}
 		body.Reasons = resp.Reasons
@@ -68,7 +68,7 @@ func (l lie) answer(ctx context.Context, w *world, msg []byte) ([]byte, error) {
 	if l.sealTo != "" {
 		to = w.members[l.sealTo]
 	}
-	answer := must[[]byte](w.t)(party.Sign(signer.keys, domainResponse, resp))
+	answer := must[[]byte](w.t)(local.Sign(signer.keys, domainResponse, resp))
 	if l.context == nil {
 		l.context = sealContext
 	}
@@ -91,8 +91,8 @@ func (l lie) answer(ctx context.Context, w *world, msg []byte) ([]byte, error) {
 		l.access(w, &a)
 	}
 	entry := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAccess, ID: id, Author: holder, Origin: w.now().UnixMilli(), Access: &a}
-	w.ok(b.party.Append(ctx, "lie", entry))
-	out := reply{Entry: id, Body: must[[]byte](w.t)(b.party.SealBody(asker, w.members[asker].enc, q.Epoch, id, raw))}
+	w.ok(b.member.Append(ctx, "lie", entry))
+	out := reply{Entry: id, Body: must[[]byte](w.t)(b.member.SealBody(asker, w.members[asker].enc, q.Epoch, id, raw))}
 	if resp.Outcome == exchange.Refused {
 		out.Denial = answer
 	} else {
@@ -123,23 +123,23 @@ func TestDishonestHolder(t *testing.T) {
 		{"more fields", lie{views: func(v []exchange.View) []exchange.View { return append(v, value("registered_on")) }}, exchange.CodeMaterial},
 		{"fewer fields", lie{views: func(v []exchange.View) []exchange.View { return v[:1] }}, exchange.CodeMaterial},
 		{"other fields", lie{views: func(v []exchange.View) []exchange.View { v[1] = value("registered_on"); return v }}, exchange.CodeMaterial},
-		{"an edited field", lie{response: func(_ *world, r *grounds.Response) { r.Presentation.Disclosed[0].Value = "single" }}, exchange.CodeMaterial},
+		{"an edited field", lie{response: func(_ *world, r *decision.Response) { r.Presentation.Disclosed[0].Value = "single" }}, exchange.CodeMaterial},
 		{"a material that another issued", lie{material: func(w *world) material.Material {
 			m := w.members[other]
 			return must[material.Material](w.t)(material.Issue(w.engine, m.keys, rand.Reader, material.Draft{Item: marriage, Schema: 1, Subject: wife(),
 				Issuer: holder, Cert: w.engine.Sum(m.sign), IssuedAt: w.now(), Fields: []material.FieldValue{{Field: "marital_status", Value: "x"}, {Field: "spouse_name", Value: "y"}}}))
 		}}, exchange.CodeMaterial},
-		{"no material", lie{response: func(_ *world, r *grounds.Response) { r.Presentation = nil }},
+		{"no material", lie{response: func(_ *world, r *decision.Response) { r.Presentation = nil }},
 			exchange.CodeBinding},
-		{"allowed with reasons", lie{response: func(_ *world, r *grounds.Response) { r.Reasons = []exchange.Reason{{Code: exchange.DenyCase}} }}, exchange.CodeBinding},
-		{"a response of another request", lie{response: func(_ *world, r *grounds.Response) { r.Request[0] ^= 1 }}, exchange.CodeBinding},
-		{"a response with another entry", lie{response: func(_ *world, r *grounds.Response) { r.Entry[0] ^= 1 }}, exchange.CodeBinding},
-		{"a response by another holder", lie{response: func(_ *world, r *grounds.Response) { r.Holder = other }}, exchange.CodeBinding},
-		{"a response to another requester", lie{response: func(_ *world, r *grounds.Response) { r.Requester = other }}, exchange.CodeBinding},
-		{"an unknown suite", lie{response: func(_ *world, r *grounds.Response) { r.Suite = "SM-0" }},
+		{"allowed with reasons", lie{response: func(_ *world, r *decision.Response) { r.Reasons = []exchange.Reason{{Code: exchange.DenyCase}} }}, exchange.CodeBinding},
+		{"a response of another request", lie{response: func(_ *world, r *decision.Response) { r.Request[0] ^= 1 }}, exchange.CodeBinding},
+		{"a response with another entry", lie{response: func(_ *world, r *decision.Response) { r.Entry[0] ^= 1 }}, exchange.CodeBinding},
+		{"a response by another holder", lie{response: func(_ *world, r *decision.Response) { r.Holder = other }}, exchange.CodeBinding},
+		{"a response to another requester", lie{response: func(_ *world, r *decision.Response) { r.Requester = other }}, exchange.CodeBinding},
+		{"an unknown suite", lie{response: func(_ *world, r *decision.Response) { r.Suite = "SM-0" }},
 			exchange.CodeBinding},
-		{"as of last year", lie{response: func(_ *world, r *grounds.Response) { r.AsOf -= 365 * 24 * time.Hour.Milliseconds() }}, exchange.CodeBinding},
-		{"as of tomorrow", lie{response: func(_ *world, r *grounds.Response) { r.AsOf += 24 * time.Hour.Milliseconds() }}, exchange.CodeBinding},
+		{"as of last year", lie{response: func(_ *world, r *decision.Response) { r.AsOf -= 365 * 24 * time.Hour.Milliseconds() }}, exchange.CodeBinding},
+		{"as of tomorrow", lie{response: func(_ *world, r *decision.Response) { r.AsOf += 24 * time.Hour.Milliseconds() }}, exchange.CodeBinding},
 		{"another department's signature", lie{signer: other}, exchange.CodeSignature},
 		{"sealed to another", lie{sealTo: other}, exchange.CodeEnvelope},
 		{"sealed for another entry", lie{context: func(d gm.Digest, id ledger.ID) []byte { id[0] ^= 1; return sealContext(d, id) }}, exchange.CodeEnvelope},
@@ -150,7 +150,7 @@ func TestDishonestHolder(t *testing.T) {
 		{"a response for a denied entry", lie{refuse: true, reply: func(_ *world, r *reply) { r.Sealed, r.Denial = r.Denial, nil }}, exchange.CodeBinding},
 		{"a denial that says allowed", lie{refuse: true, access: func(*world, *ledger.Access) {}, signer: other}, exchange.CodeSignature},
 		{"a denial with other reasons than recorded", lie{refuse: true, body: func(b *ledger.Body) { b.Reasons = []exchange.Reason{{Code: exchange.DenyOperator}} }}, exchange.CodeBinding},
-		{"a denial without reasons", lie{refuse: true, response: func(_ *world, r *grounds.Response) { r.Reasons = nil }, body: func(b *ledger.Body) { b.Reasons = nil }}, exchange.CodeBinding},
+		{"a denial without reasons", lie{refuse: true, response: func(_ *world, r *decision.Response) { r.Reasons = nil }, body: func(b *ledger.Body) { b.Reasons = nil }}, exchange.CodeBinding},
 		{"no body", lie{reply: func(_ *world, r *reply) { r.Body = nil }}, exchange.CodeEnvelope},
 		{"another body than committed to", lie{access: func(_ *world, a *ledger.Access) { a.Body[0] ^= 1 }}, exchange.CodeBinding},
 		{"a body about another person", lie{body: func(b *ledger.Body) { b.Subject = stranger() }}, exchange.CodeBinding},
@@ -163,20 +163,20 @@ func TestDishonestHolder(t *testing.T) {
 		{"an entry with another tag", lie{access: func(_ *world, a *ledger.Access) { a.RequesterTag[0] ^= 1 }}, exchange.CodeBinding},
 		{"an entry in an epoch of the past", lie{access: func(w *world, a *ledger.Access) {
 			a.Epoch = "2026-01"
-			a.RequesterTag = must[[16]byte](w.t)(w.members[asker].keys.Tag(a.Epoch, party.SubjectKey(wife())))
+			a.RequesterTag = must[[16]byte](w.t)(w.members[asker].keys.Tag(a.Epoch, local.SubjectKey(wife())))
 		}}, exchange.CodeBinding},
 		{"an entry with the tag in another epoch", lie{access: func(_ *world, a *ledger.Access) { a.Epoch = "2026-01" }}, exchange.CodeBinding},
 		{"an entry of another class", lie{access: func(_ *world, a *ledger.Access) { a.Class = "tax" }}, exchange.CodeBinding},
-		{"a denial that hides class and person", lie{refuse: true, access: func(_ *world, a *ledger.Access) { a.Class = grounds.Unread }}, exchange.CodeBinding},
-		{"a denial as of something unread, with a tag", lie{refuse: true, access: func(_ *world, a *ledger.Access) { a.Class = grounds.Unread },
+		{"a denial that hides class and person", lie{refuse: true, access: func(_ *world, a *ledger.Access) { a.Class = decision.Unread }}, exchange.CodeBinding},
+		{"a denial as of something unread, with a tag", lie{refuse: true, access: func(_ *world, a *ledger.Access) { a.Class = decision.Unread },
 			body: func(b *ledger.Body) { *b = ledger.Body{Salt: b.Salt, Reasons: b.Reasons, Request: b.Request} }}, exchange.CodeBinding},
 		{"an entry with another size", lie{access: func(_ *world, a *ledger.Access) { a.Size = 3 }}, exchange.CodeBinding},
 		{"an entry on another consent", lie{access: func(w *world, a *ledger.Access) {
 			*a.Basis.At(ledger.SlotAuthority) = w.factRef(ledger.FactAuthority, w.consent(9))
 		}}, exchange.CodeBinding},
 		{"an entry on another case", lie{access: func(w *world, a *ledger.Access) {
-			b, r := w.sites[asker].broker, grounds.Request{Holder: holder,
-				Case: grounds.CaseProof{Case: "ZJ-2026-0999"}}
+			b, r := w.sites[asker].broker, decision.Request{Holder: holder,
+				Case: decision.CaseProof{Case: "ZJ-2026-0999"}}
 			w.ok(b.consents.OpenCase(w.t.Context(), r.Case.Case, holder, r.Subject))
 			w.ok(b.consents.AttachCase(&r))
 			*a.Basis.At(ledger.SlotCase) = w.factRef(ledger.FactCase, r.Case.Key)
@@ -325,12 +325,12 @@ func TestStaleEntry(t *testing.T) {
 // although the ledger refuses its entry.
 func answerStale(ctx context.Context, w *world, msg []byte) ([]byte, error) {
 	b, m := w.sites[holder].broker, w.members[asker]
-	q := must[grounds.Request](w.t)(party.ReadUnverified(msg))
+	q := must[decision.Request](w.t)(local.ReadUnverified(msg))
 	r := must[inputs](w.t)(b.readInputs(ctx, q))
 	shown := must[material.Presentation](w.t)(w.record.Present(q.Views, nil, w.now()))
 	x, id := newIncoming(b, asker, msg), ledger.NewID()
 	x.req = q
-	d := decision{inputs: r, at: w.now(), recipient: envelope.Recipient{ID: w.engine.Sum(m.enc),
+	d := evaluation{inputs: r, at: w.now(), recipient: envelope.Recipient{ID: w.engine.Sum(m.enc),
 		Key: m.keys.EncPublic()}}
 	allowed := d.allowed(content{record: &shown})
 	p := must[prepared](w.t)(x.buildResponse(id, d, allowed))

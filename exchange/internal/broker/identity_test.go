@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 )
@@ -59,7 +59,7 @@ func TestNames(t *testing.T) {
 		if n := w.reads(id); n != 2 {
 			t.Errorf("%d reads were used up", n)
 		}
-		w.wantRejudged(w.draft(holder), "allowed", "allowed", string(party.GapWithheld), string(party.GapWithheld))
+		w.wantRejudged(w.draft(holder), "allowed", "allowed", string(local.GapWithheld), string(local.GapWithheld))
 		w.wantJudged("", "", verify.GapWithheld, verify.GapWithheld)
 		w.wantRange("", "", verify.GapWithheld, verify.GapWithheld)
 

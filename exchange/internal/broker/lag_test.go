@@ -6,8 +6,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 )
 
 func (w *world) wantUndecided(err error) {
@@ -18,7 +18,7 @@ func (w *world) wantUndecided(err error) {
 }
 
 // tagsAway is a keyring whose agent does not answer for the names of quota counters.
-type tagsAway struct{ party.Keys }
+type tagsAway struct{ local.Keys }
 
 func (k tagsAway) LocalTag(purpose string, data []byte) (gm.Digest, error) {
 	if purpose != "use" {
@@ -45,11 +45,11 @@ func TestNodeThatIsBehindDecidesNothing(t *testing.T) {
 	t.Run("claimed entries do not exist", func(t *testing.T) {
 		c.play(t, func(t *testing.T, w *world) {
 			q := question(w.consent(1))
-			_, key, err := w.sites[asker].broker.party.Signer("test")
+			_, key, err := w.sites[asker].broker.member.Signer("test")
 			w.ok(err)
 			inflated := w.request(q)
 			inflated.Seen = 1 << 60
-			msg := must[[]byte](t)(party.Sign(key, grounds.DomainRequest, inflated))
+			msg := must[[]byte](t)(local.Sign(key, decision.DomainRequest, inflated))
 			_, err = w.sites[holder].broker.Answer(t.Context(), asker, msg)
 			w.wantUndecided(err)
 			if got := must[exchange.Answer](t)(w.askWith("k", q)); got.Outcome != exchange.Allowed {
@@ -77,7 +77,7 @@ func TestNodeThatIsBehindDecidesNothing(t *testing.T) {
 			unknown := question(w.consent(1))
 			unknown.Item = "civil/published-a-moment-ago"
 			for _, s := range w.sites {
-				s.broker.party.CatchUp = func(context.Context) error {
+				s.broker.member.CatchUp = func(context.Context) error {
 					return &exchange.Error{Kind: exchange.Unavailable}
 				}
 			}

@@ -8,8 +8,8 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/ledger"
 )
@@ -33,19 +33,19 @@ func (b *Broker) Lapsed(ctx context.Context, system string, p exchange.Page) (li
 	if p.Limit == 0 {
 		p.Limit = 50
 	}
-	issuers := map[exchange.Dept]grounds.Standings{}
+	issuers := map[exchange.Dept]decision.StatusList{}
 	var now time.Time
-	if err := b.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	if err := b.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		now = v.Now()
 		for _, f := range v.All(ledger.FactStatus) {
 			// Of a department that does not say, nothing is known to have lapsed.
-			if said, err := b.party.Reader.Standings(v, exchange.Dept(f.Key)); err == nil {
+			if said, err := b.member.Reader.StatusList(v, exchange.Dept(f.Key)); err == nil {
 				issuers[exchange.Dept(f.Key)] = said
 			}
 		}
 		return nil
 	}); err != nil {
-		return nil, "", party.LedgerError("broker.Lapsed", err)
+		return nil, "", local.LedgerError("broker.Lapsed", err)
 	}
 	type found struct {
 		key   []byte
@@ -75,11 +75,11 @@ func (b *Broker) Lapsed(ctx context.Context, system string, p exchange.Page) (li
 		if next = hex.EncodeToString(f.key); !known || a.System != system {
 			continue
 		}
-		_, entry, err := b.party.Access(a.Author, a.Entry)
+		_, entry, err := b.member.Access(a.Author, a.Entry)
 		if err != nil {
 			return nil, "", err
 		}
-		r, err := sentRequest(b.party, entry)
+		r, err := sentRequest(b.member, entry)
 		if err != nil {
 			return nil, "", err
 		}

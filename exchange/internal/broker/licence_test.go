@@ -310,7 +310,7 @@ func TestStandingsHaveRoom(t *testing.T) {
 		say(100, 300, 1)
 		w.delivered()
 		w.ok(w.sites[asker].ledger.Read(context.Background(), func(v *ledger.View) error {
-			said, err := w.sites[asker].broker.party.Reader.Standings(v, holder)
+			said, err := w.sites[asker].broker.member.Reader.StatusList(v, holder)
 			if err != nil || len(said) != 3 {
 				return fmt.Errorf("%d parts: %v", len(said), err)
 			}
@@ -371,7 +371,7 @@ func TestLicenceWhileCutOff(t *testing.T) {
 		w.licences()
 		b, l := w.sites[holder].broker, w.issueLicence(licenceForm("A1", "married"))
 		w.changeLicence(l.ID, exchange.LicenceSuspended)
-		b.party.CatchUp = func(context.Context) error { return &exchange.Error{Kind: exchange.Unavailable} }
+		b.member.CatchUp = func(context.Context) error { return &exchange.Error{Kind: exchange.Unavailable} }
 		if _, err := b.licences.Change(t.Context(), "register", exchange.LicenceChange{ID: l.ID, State: exchange.LicenceSuspended, Reason: "court-order"}); !exchange.Is(err, exchange.Unavailable) {
 			t.Error(err)
 		}

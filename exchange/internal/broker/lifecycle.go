@@ -12,7 +12,7 @@ const forgetEvery = time.Minute
 
 // registerOwners registers the broker's records.
 func registerOwners(b *Broker) {
-	r := &b.party.Lifecycle
+	r := &b.member.Lifecycle
 	r.Add(detailsOwner(b))
 	r.Add(requesterOwners(b)...)
 	r.Add(holderOwners(b)...)

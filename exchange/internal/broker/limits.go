@@ -10,8 +10,8 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -51,7 +51,7 @@ type use struct {
 
 // entryWithin is how long after a request was issued its answer may still be recorded and
 // released: while it lives, and while Answer is at it.
-const entryWithin = party.RequestLife + grounds.ClockSkew
+const entryWithin = local.RequestLife + decision.ClockSkew
 
 // accounts are those that a request draws on. None of them has anything to do with
 // whether there is a record.
@@ -81,8 +81,8 @@ func (a accounts) all() (list []*account) {
 func (a accounts) hasGuesses() bool { return a.probes != nil || a.birthDates != nil }
 
 // accountsOf finds what the request draws on, by the facts of its decision.
-func (b *Broker) accountsOf(q grounds.Request, f policy.Facts) (a accounts, err error) {
-	this := []gm.Digest{b.party.Engine.Sum(q.ID[:])}
+func (b *Broker) accountsOf(q decision.Request, f policy.Facts) (a accounts, err error) {
+	this := []gm.Digest{b.member.Engine.Sum(q.ID[:])}
 	for _, p := range q.People() {
 		if !p.Signs() {
 			continue
@@ -108,7 +108,7 @@ func (b *Broker) accountsOf(q grounds.Request, f policy.Facts) (a accounts, err 
 		return slices.ContainsFunc(f.Rules, func(r policy.Rule) bool { return r.Item == f.Item && by(r.Limits) > 0 })
 	}
 	if limited(func(l policy.Limits) uint32 { return l.PerCase }) {
-		if a.inCase, err = b.account(caseCounts(f), this, "case", string(q.Requester), string(q.Case.Case), party.SubjectKey(q.Subject), string(q.Item)); err != nil {
+		if a.inCase, err = b.account(caseCounts(f), this, "case", string(q.Requester), string(q.Case.Case), local.SubjectKey(q.Subject), string(q.Item)); err != nil {
 			return a, err
 		}
 	}
@@ -129,14 +129,14 @@ func (b *Broker) accountsOf(q grounds.Request, f policy.Facts) (a accounts, err 
 	}
 	if f.Named && f.Baseline != nil {
 		a.names, err = b.account(f.Baseline.Law.GuessesCount.From(f.At), nil, "names", string(q.Requester),
-			party.SubjectKey(q.Subject), string(q.Item))
+			local.SubjectKey(q.Subject), string(q.Item))
 		if err != nil {
 			return a, err
 		}
 		a.names.tries = this
 	}
 	if draws := b.guesses(q, ends); len(draws) > 0 && f.Baseline != nil {
-		a.probes, err = b.account(f.Baseline.Law.GuessesCount.From(f.At), draws, "probes", string(q.Requester), party.SubjectKey(q.Subject), string(q.Item))
+		a.probes, err = b.account(f.Baseline.Law.GuessesCount.From(f.At), draws, "probes", string(q.Requester), local.SubjectKey(q.Subject), string(q.Item))
 	}
 	for _, one := range a.all() {
 		one.request, one.issued = this[0], q.Issued
@@ -155,12 +155,12 @@ func caseCounts(f policy.Facts) time.Time {
 
 // incident is one person's in one incident, by its number. An honest node has one tag for it,
 // by which everybody sees when its hours are over; with a second they would begin anew.
-func (b *Broker) incident(q grounds.Request, until time.Time) (*account, error) {
+func (b *Broker) incident(q decision.Request, until time.Time) (*account, error) {
 	record, err := authority.Decode(q.Authority.Record)
 	if err != nil {
 		return nil, err
 	}
-	return b.account(until, []gm.Digest{record.Tag(b.party.Engine)}, "incident", string(q.Requester), string(record.Incident.Number), party.SubjectKey(q.Subject))
+	return b.account(until, []gm.Digest{record.Tag(b.member.Engine)}, "incident", string(q.Requester), string(record.Incident.Number), local.SubjectKey(q.Subject))
 }
 
 // dayEnds returns when the day of Beijing time (UTC+8) ends that a time lies in.
@@ -170,7 +170,7 @@ func dayEnds(at time.Time) time.Time {
 }
 
 func (b *Broker) account(until time.Time, draws []gm.Digest, name ...string) (*account, error) {
-	key, err := b.party.Keys.LocalTag("use", canon.MustMarshal(name))
+	key, err := b.member.Keys.LocalTag("use", canon.MustMarshal(name))
 	return &account{key: key, until: until, draws: draws}, err
 }
 
@@ -185,7 +185,7 @@ type guess struct {
 	Params exchange.Params `cbor:"5,keyasint,omitempty"` // each period is another guess
 }
 
-func (b *Broker) guesses(q grounds.Request, day time.Time) (list []gm.Digest) {
+func (b *Broker) guesses(q decision.Request, day time.Time) (list []gm.Digest) {
 	for _, v := range q.Views {
 		if !policy.Probes(v) {
 			continue
@@ -196,7 +196,7 @@ func (b *Broker) guesses(q grounds.Request, day time.Time) (list []gm.Digest) {
 		} else {
 			g.Day = day.Unix()
 		}
-		list = append(list, b.party.Engine.Sum(canon.MustMarshal(g)))
+		list = append(list, b.member.Engine.Sum(canon.MustMarshal(g)))
 	}
 	return list
 }
@@ -227,7 +227,7 @@ func (b *Broker) count(a accounts, f *policy.Facts) error {
 		f.Probes = policy.Count{Known: true, N: max(f.Probes.N, a.names.withDraws())}
 	}
 	if a.incident != nil && a.incident.withDraws() > 1 {
-		b.party.Log.Warn("an emergency has a second subject tag: the requester may be concealing its expiry",
+		b.member.Log.Warn("an emergency has a second subject tag: the requester may be concealing its expiry",
 			"requester", f.Requester)
 		f.Authority.NotAfter = time.Time{}
 	}
@@ -259,16 +259,16 @@ func (b *Broker) readUses(a *account) error {
 	if err != nil || !ok {
 		return err
 	}
-	now := b.party.Clock().UnixMilli()
+	now := b.member.Clock().UnixMilli()
 	for _, u := range all {
 		if u.Until <= now {
 			continue
 		}
 		if u.Open != 0 {
-			placed, stands, err := b.party.EntryStatus(u.Entry)
+			placed, stands, err := b.member.EntryStatus(u.Entry)
 			pending := err == nil && !placed && u.Open > now
 			if pending { // unless the response was discarded
-				_, pending, err = b.party.Bodies.Get(party.BodyKey(b.party.Self, u.Entry))
+				_, pending, err = b.member.Bodies.Get(local.BodyKey(b.member.Self, u.Entry))
 			}
 			if err != nil {
 				return err
@@ -281,10 +281,10 @@ func (b *Broker) readUses(a *account) error {
 			}
 		}
 		if u.What == a.request {
-			if reused, err := precedes(b.party, u.Entry, a.issued); err != nil {
+			if reused, err := precedes(b.member, u.Entry, a.issued); err != nil {
 				return err
 			} else if reused {
-				u.What = b.party.Engine.Sum(append(u.What[:], u.Entry[:]...))
+				u.What = b.member.Engine.Sum(append(u.What[:], u.Entry[:]...))
 			}
 		}
 		a.uses = append(a.uses, u)
@@ -294,7 +294,7 @@ func (b *Broker) readUses(a *account) error {
 
 // precedes reports whether an access of this holder is too old to answer a request signed at issued. The outbox refuses
 // a request's id only until it expires; a requester that uses the id again after that must not read for free.
-func precedes(p *party.Party, access ledger.ID, issued int64) (bool, error) {
+func precedes(p *local.Member, access ledger.ID, issued int64) (bool, error) {
 	_, entry, err := p.Access(p.Self, access)
 	switch {
 	case errors.Is(err, ledger.ErrArchived):
@@ -302,12 +302,12 @@ func precedes(p *party.Party, access ledger.ID, issued int64) (bool, error) {
 	case errors.Is(err, ledger.ErrNotFound):
 		return false, nil
 	}
-	return entry.Origin < issued-grounds.ClockSkew.Milliseconds(), err
+	return entry.Origin < issued-decision.ClockSkew.Milliseconds(), err
 }
 
 // charge returns the changes that count a response against its quotas, and locks those until done is called. It repeats
 // the decision with their current values, so that only one of two concurrent requests gets the last read.
-func (x *incoming) charge(quotas accounts, d decision, answer ledger.ID) (changes []records.Change, done func(),
+func (x *incoming) charge(quotas accounts, d evaluation, answer ledger.ID) (changes []records.Change, done func(),
 	err error) {
 	var unlock []func()
 	done = func() {
@@ -331,7 +331,7 @@ func (x *incoming) charge(quotas accounts, d decision, answer ledger.ID) (change
 	if d.hasNoBirthDateGuess(quotas) {
 		return nil, done, errStale
 	}
-	open := party.FromMillis(x.req.Issued).Add(entryWithin).UnixMilli()
+	open := local.FromMillis(x.req.Issued).Add(entryWithin).UnixMilli()
 	for _, a := range list {
 		for _, what := range a.draws {
 			if !slices.ContainsFunc(a.uses, func(u use) bool { return u.What == what && u.Open == 0 }) {
@@ -353,5 +353,5 @@ func (x *incoming) charge(quotas accounts, d decision, answer ledger.ID) (change
 // stored returns the change that keeps the account's uses until the last of them expires.
 func (a *account) stored(t tables) (records.Change, error) {
 	last := slices.MaxFunc(a.uses, func(u, v use) int { return int(u.Until - v.Until) })
-	return t.uses.Set(a.key[:], party.FromMillis(last.Until), a.uses)
+	return t.uses.Set(a.key[:], local.FromMillis(last.Until), a.uses)
 }

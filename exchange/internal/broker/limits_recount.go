@@ -6,22 +6,22 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/ledger"
 )
 
 // recount charges an access whose detail this holder has recovered, so that a restore gives no free reads, guesses or
 // matches, and no officer's signature can be used twice. The limits are those in force now.
 func recount(b *Broker, id ledger.ID) error {
-	leaf, entry, err := b.party.Access(b.party.Self, id)
+	leaf, entry, err := b.member.Access(b.member.Self, id)
 	if err != nil || leaf.Result != ledger.Committed {
 		return err
 	}
-	body, _, err := b.party.BodyOf(entry)
+	body, _, err := b.member.BodyOf(entry)
 	if err != nil {
 		return err
 	}
-	q, err := sentRequest(b.party, entry)
+	q, err := sentRequest(b.member, entry)
 	if err != nil || q.ID.IsZero() || q.Admission != nil { // a match was counted at its admission
 		return err
 	}
@@ -30,8 +30,8 @@ func recount(b *Broker, id ledger.ID) error {
 		return nil
 	}
 	var in inputs
-	if err := b.party.Ledger.Read(context.Background(), func(v *ledger.View) error {
-		in.Reading, _ = b.party.Reader.Read(v, q) // a rule that cannot be read limits nothing, because it denies
+	if err := b.member.Ledger.Read(context.Background(), func(v *ledger.View) error {
+		in.Reading, _ = b.member.Reader.Read(v, q) // a rule that cannot be read limits nothing, because it denies
 		return nil
 	}); err != nil {
 		return err
@@ -49,7 +49,7 @@ func isWrongGuess(r exchange.Reason) bool {
 }
 
 // chargedFor returns the accounts that a request has drawn on. A refused one has used only its guesses.
-func chargedFor(b *Broker, q grounds.Request, in inputs, refused bool) (charged []*account, err error) {
+func chargedFor(b *Broker, q decision.Request, in inputs, refused bool) (charged []*account, err error) {
 	var all accounts
 	if in.Facts.Own.Present {
 		all, err = OwnRequestsOf(b).accounts(q, in)
@@ -69,7 +69,7 @@ func chargedFor(b *Broker, q grounds.Request, in inputs, refused bool) (charged 
 }
 
 func addUses(b *Broker, a *account, entry ledger.ID) error {
-	if len(a.draws) == 0 || !a.until.After(b.party.Clock()) {
+	if len(a.draws) == 0 || !a.until.After(b.member.Clock()) {
 		return nil
 	}
 	defer b.db.Lock(string(a.key[:]))()

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/policy/authority"
@@ -302,9 +302,9 @@ func TestGuessesAtOnce(t *testing.T) {
 // until it changes, it would tell a birthday.
 func TestPredicateEveryDay(t *testing.T) {
 	t.Parallel()
-	b := &Broker{party: &party.Party{Config: party.Config{Engine: newCast(t).engine}}}
+	b := &Broker{member: &local.Member{Config: local.Config{Engine: newCast(t).engine}}}
 	at := time.Date(2026, 11, 3, 15, 59, 59, 0, time.UTC)
-	q := grounds.Request{Case: grounds.CaseProof{Case: testCase}, Views: []exchange.View{{Field: "birth_date", Mode: exchange.Predicate, Predicate: "age>=18"}}}
+	q := decision.Request{Case: decision.CaseProof{Case: testCase}, Views: []exchange.View{{Field: "birth_date", Mode: exchange.Predicate, Predicate: "age>=18"}}}
 	today, tonight, tomorrow := b.guesses(q, dayEnds(at.Add(-15*time.Hour))), b.guesses(q, dayEnds(at)), b.guesses(q, dayEnds(at.Add(time.Second)))
 	if !slices.Equal(today, tonight) || slices.Equal(tonight, tomorrow) || len(today) != 1 {
 		t.Error("a day does not end at midnight in Beijing")

@@ -11,7 +11,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
@@ -118,11 +118,11 @@ func TestSupervisorOnRecord(t *testing.T) {
 			t.Fatalf("%s: %v", a.Outcome, a.Reasons)
 		}
 		for _, dept := range []exchange.Dept{holder, asker} {
-			sealed, ok, err := w.sites[dept].broker.party.SealedBody(holder, w.accesses(dept)[0].id)
+			sealed, ok, err := w.sites[dept].broker.member.SealedBody(holder, w.accesses(dept)[0].id)
 			if err != nil || !ok {
 				t.Fatal(ok, err)
 			}
-			d, _, _, err := w.sites[dept].broker.party.UnsealBody(w.accesses(dept)[0].id, sealed)
+			d, _, _, err := w.sites[dept].broker.member.UnsealBody(w.accesses(dept)[0].id, sealed)
 			if err != nil || d.Operator != handler || d.Supervisor != boss {
 				t.Errorf("%s has on record that %q asked and %q approved, %v", dept, d.Operator, d.Supervisor, err)
 			}
@@ -146,15 +146,15 @@ func TestForgedSupervisors(t *testing.T) {
 	c := newCast(t)
 	ticket := func(dept exchange.Dept, i int) gm.Digest { return c.members[dept].tickets[i].Salt }
 	for name, test := range map[string]struct {
-		supervisor grounds.OperatorProof
+		supervisor decision.OperatorProof
 		code       exchange.Code
 	}{
-		"the operator":                {grounds.OperatorProof{Operator: handler, Role: policy.Supervisor, Salt: ticket(asker, 0)}, exchange.CodeField},
-		"nobody":                      {grounds.OperatorProof{}, exchange.DenySupervisor},
-		"an invented name":            {grounds.OperatorProof{Operator: "op-9999", Role: policy.Supervisor, Salt: ticket(asker, 1)}, exchange.DenySupervisor},
-		"a name without a ticket":     {grounds.OperatorProof{Operator: boss, Role: policy.Supervisor}, exchange.DenySupervisor},
-		"another department's":        {grounds.OperatorProof{Operator: boss, Role: policy.Supervisor, Salt: ticket(other, 1)}, exchange.DenySupervisor},
-		"a supervisor in lesser role": {grounds.OperatorProof{Operator: boss, Role: "case_handler", Salt: ticket(asker, 1)}, exchange.DenySupervisor},
+		"the operator":                {decision.OperatorProof{Operator: handler, Role: policy.Supervisor, Salt: ticket(asker, 0)}, exchange.CodeField},
+		"nobody":                      {decision.OperatorProof{}, exchange.DenySupervisor},
+		"an invented name":            {decision.OperatorProof{Operator: "op-9999", Role: policy.Supervisor, Salt: ticket(asker, 1)}, exchange.DenySupervisor},
+		"a name without a ticket":     {decision.OperatorProof{Operator: boss, Role: policy.Supervisor}, exchange.DenySupervisor},
+		"another department's":        {decision.OperatorProof{Operator: boss, Role: policy.Supervisor, Salt: ticket(other, 1)}, exchange.DenySupervisor},
+		"a supervisor in lesser role": {decision.OperatorProof{Operator: boss, Role: "case_handler", Salt: ticket(asker, 1)}, exchange.DenySupervisor},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -189,13 +189,13 @@ func TestCalledNarrower(t *testing.T) {
 	t.Parallel()
 	c := newCast(t)
 	more := exchange.ItemView{Item: marriage, View: value("registered_on")}
-	for name, lie := range map[string]func(w *world, q *grounds.Request, was, now authority.Record){
-		"and shows both":    func(*world, *grounds.Request, authority.Record, authority.Record) {},
-		"and shows nothing": func(_ *world, q *grounds.Request, _, _ authority.Record) { q.Authority.Wider = nil },
-		"and shows the new one": func(_ *world, q *grounds.Request, _, _ authority.Record) {
+	for name, lie := range map[string]func(w *world, q *decision.Request, was, now authority.Record){
+		"and shows both":    func(*world, *decision.Request, authority.Record, authority.Record) {},
+		"and shows nothing": func(_ *world, q *decision.Request, _, _ authority.Record) { q.Authority.Wider = nil },
+		"and shows the new one": func(_ *world, q *decision.Request, _, _ authority.Record) {
 			q.Authority.Wider[0].Record = q.Authority.Record
 		},
-		"and invents a wider one": func(w *world, q *grounds.Request, was, now authority.Record) {
+		"and invents a wider one": func(w *world, q *decision.Request, was, now authority.Record) {
 			was.Views = now.Views
 			q.Authority.Wider[0].Record = must[[]byte](w.t)(was.Encode())
 		},

@@ -13,8 +13,8 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/material"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 )
@@ -120,7 +120,7 @@ func TestOutboxFirst(t *testing.T) {
 				if err != nil {
 					return err
 				}
-				body, _, err := s.store.Get(store.KindBody, party.BodyKey(e.Author, e.ID))
+				body, _, err := s.store.Get(store.KindBody, local.BodyKey(e.Author, e.ID))
 				if err == nil && e.Access.Response == w.engine.Sum(p.Sealed) && len(body) > 0 {
 					seen++
 				}
@@ -400,7 +400,7 @@ func TestSource(t *testing.T) {
 		{"a revoked material", func(w *world, s *memSource, _ *exchange.Question) {
 			head, err := w.record.Head()
 			w.ok(err)
-			w.publish(holder, ledger.FactChange{Type: ledger.FactStatus, Key: string(holder), Action: ledger.Set, Content: canon.MustMarshal(material.Standings{Revoked: head.ID[:]})})
+			w.publish(holder, ledger.FactChange{Type: ledger.FactStatus, Key: string(holder), Action: ledger.Set, Content: canon.MustMarshal(material.StatusList{Revoked: head.ID[:]})})
 		}, exchange.Refused, exchange.DenyMaterial},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -52,7 +52,7 @@ func (b *Broker) outbox(key []byte) (p prepared, ok bool, err error) {
 	if p.entry, err = ledger.DecodeEntry(p.Entry); err != nil {
 		return p, true, err
 	}
-	p.body, _, err = b.party.Bodies.Get(party.BodyKey(p.entry.Author, p.entry.ID))
+	p.body, _, err = b.member.Bodies.Get(local.BodyKey(p.entry.Author, p.entry.ID))
 	return p, true, err
 }
 

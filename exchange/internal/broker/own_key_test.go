@@ -207,7 +207,7 @@ func TestOwnKeyRefused(t *testing.T) {
 func (w *world) lie(form exchange.ConsentForm, change func(r *authority.Record)) string {
 	w.t.Helper()
 	b := w.sites[asker].broker
-	own, _, err := b.party.Reader.OwnID(*form.Signature)
+	own, _, err := b.member.Reader.OwnID(*form.Signature)
 	w.ok(err)
 	r := must[authority.Record](w.t)(authority.FromConsent(own, asker, form, profile.CN(), w.now()))
 	change(&r)
@@ -258,7 +258,7 @@ func TestOwnKeyForged(t *testing.T) {
 		// Another department asks on what was signed for this one.
 		elsewhere := signed(her)
 		b := w.sites[other].broker
-		r := must[authority.Record](t)(authority.FromConsent(must[ledger.ID](t)(firstOf(b.party.Reader.OwnID(*elsewhere.Signature))), other, elsewhere, profile.CN(), w.now()))
+		r := must[authority.Record](t)(authority.FromConsent(must[ledger.ID](t)(firstOf(b.member.Reader.OwnID(*elsewhere.Signature))), other, elsewhere, profile.CN(), w.now()))
 		forged := w.sites[other].forgeBasis(r)
 		w.wantCodes(codesIn(must[exchange.Answer](t)(b.Ask(t.Context(), "counter", "elsewhere", question(forged))).Reasons), exchange.DenySubjectKey)
 
@@ -330,7 +330,7 @@ func TestOwnKeyTakenBackBefore(t *testing.T) {
 		her := ca.certify(wife(), 24*time.Hour)
 		for _, at := range []exchange.Dept{asker, holder} {
 			form, back := her.consent(w.ownForm(5))
-			own, _, err := w.sites[at].broker.party.Reader.OwnID(*form.Signature)
+			own, _, err := w.sites[at].broker.member.Reader.OwnID(*form.Signature)
 			w.ok(err)
 			if _, err := w.sites[at].broker.consents.WithdrawSigned(t.Context(), "app", own.String(), back); !exchange.Is(err, exchange.NotFound) {
 				t.Errorf("taken back at %s before there is one: %v", at, err)

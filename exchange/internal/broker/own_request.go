@@ -6,8 +6,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/core/tracing"
 )
@@ -23,13 +23,13 @@ func OwnRequestsOf(b *Broker) OwnRequests { return OwnRequests{b} }
 func (o OwnRequests) Ask(ctx context.Context, q exchange.Question) (none exchange.Answer, cert []byte, err error) {
 	tracing.From(ctx).Hide(q.Subject)
 	x := &outgoing{Broker: o.b, question: q}
-	if err := q.Check(x.party.PopulationOf(q.Subject)); err != nil {
+	if err := q.Check(x.member.PopulationOf(q.Subject)); err != nil {
 		return none, nil, err
 	}
 	if x.sent, err = x.newRequest(ctx, q, gm.Digest{}); err != nil {
 		return none, nil, err
 	}
-	defer x.cfg.ObserveAsk.start(q.Holder, x.party.Clock)(&err)
+	defer x.cfg.ObserveAsk.start(q.Holder, x.member.Clock)(&err)
 	reply, err := x.send(ctx)
 	if err != nil {
 		return none, nil, err
@@ -39,10 +39,10 @@ func (o OwnRequests) Ask(ctx context.Context, q exchange.Question) (none exchang
 		return none, nil, err
 	}
 	entry := recorded.entry
-	changes := []records.Change{recorded.keepDetail(x.party)}
+	changes := []records.Change{recorded.keepDetail(x.member)}
 	answer, err := x.open(ctx, recorded)
 	if err == nil && answer.Outcome != exchange.Refused {
-		changes = append(changes, x.queues.acks.Enqueue(party.BodyKey(entry.Author, entry.ID), entry.Author))
+		changes = append(changes, x.queues.acks.Enqueue(local.BodyKey(entry.Author, entry.ID), entry.Author))
 	}
 	if err := errors.Join(err, x.db.Commit(changes...)); err != nil {
 		return none, nil, err
@@ -53,7 +53,7 @@ func (o OwnRequests) Ask(ctx context.Context, q exchange.Question) (none exchang
 
 // misusesPortalOperator reports whether a request hides its officer behind the portal's name, or fetches a person's own
 // record under an officer's. Broker.Ask refuses that name, so no system can have such a record stored.
-func misusesPortalOperator(q grounds.Request) bool {
+func misusesPortalOperator(q decision.Request) bool {
 	own := q.OwnRequest()
 	return !own.AsksRelationship() && (own != nil) != (q.Operator.Operator == exchange.PortalOperator)
 }

@@ -15,8 +15,8 @@ import (
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -68,14 +68,14 @@ func (x *incoming) annotate(key ledger.Signer, entry ledger.ID, at time.Time, r 
 		manifest = &r.content.table.Manifest
 	}
 	for _, a := range r.content.files {
-		text, err := json.Marshal(exchange.Annotation{Origin: x.party.Ledger.Origin(), Entry: entry.String(),
-			Holder: x.party.Self, Recipient: x.from, Item: x.req.Item, Field: a.field,
+		text, err := json.Marshal(exchange.Annotation{Origin: x.member.Ledger.Origin(), Entry: entry.String(),
+			Holder: x.member.Self, Recipient: x.from, Item: x.req.Item, Field: a.field,
 			File: a.file.Hash, Purpose: x.req.Purpose, Matter: x.req.Matter, Made: at.UTC(),
-			Until: party.AddPeriod(at, r.retain).UTC(), Manifest: manifest})
+			Until: local.AddPeriod(at, r.retain).UTC(), Manifest: manifest})
 		if err != nil {
 			return nil, err
 		}
-		signed, err := party.Sign(key, domainAnnotation, string(text))
+		signed, err := local.Sign(key, domainAnnotation, string(text))
 		if err != nil {
 			return nil, err
 		}
@@ -96,7 +96,7 @@ func (x *incoming) allowDownloads(p prepared, files []attachment) ([]records.Cha
 		n.Files = append(n.Files, a.file.String())
 	}
 	slices.Sort(n.Files)
-	kept, err := x.tables.named.Set(party.BodyKey(p.entry.Author, p.entry.ID), n)
+	kept, err := x.tables.named.Set(local.BodyKey(p.entry.Author, p.entry.ID), n)
 	return []records.Change{kept, x.expiry.named.Set(records.Timer{At: outboxEnd(p.entry), Key: kept.Key})}, err
 }
 
@@ -111,10 +111,10 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Piece",
 			Msg: "the chunk request is malformed", Err: err}
 	}
-	n, known, err := b.tables.named.Get(party.BodyKey(b.party.Self, q.Entry))
+	n, known, err := b.tables.named.Get(local.BodyKey(b.member.Self, q.Entry))
 	if err != nil {
 		return nil, err
-	} else if !known && filesExpired(b.party, from, q.Entry) {
+	} else if !known && filesExpired(b.member, from, q.Entry) {
 		return nil, &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeReleaseLate, Op: "broker.Piece",
 			Msg: "the attachments were not fetched in time", Hint: "send a new request with a new key"}
 	} else if !known || n.Requester != from {
@@ -129,9 +129,9 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 	if file.Hash == "" || int(q.Number) > file.Count() {
 		return nil, none
 	}
-	receipt, err := b.party.Ledger.Receipt(ctx, q.Entry)
+	receipt, err := b.member.Ledger.Receipt(ctx, q.Entry)
 	if err != nil {
-		return nil, party.LedgerError("broker.Piece", err)
+		return nil, local.LedgerError("broker.Piece", err)
 	}
 	req, terms, err := servedRequest(b, q.Entry)
 	if err != nil {
@@ -141,24 +141,24 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 	if exchange.Is(err, exchange.Expired) {
 		return nil, err
 	} else if err != nil {
-		b.party.Log.Warn("failed to read an attachment", "item", string(n.Item), "err", err,
+		b.member.Log.Warn("failed to read an attachment", "item", string(n.Item), "err", err,
 			"exchange_id", loggedID(req))
 		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource, Op: "broker.Piece",
 			Msg: "the holder could not read the attachment from its vault", Hint: "try again later", Err: err}
 	}
-	who, err := b.party.Member(ctx, from)
+	who, err := b.member.Member(ctx, from)
 	if err != nil {
-		return nil, party.LedgerError("broker.Piece", err)
+		return nil, local.LedgerError("broker.Piece", err)
 	}
-	to, err := b.party.Recipient(from, who.Certs.Enc)
-	if err != nil {
-		return nil, err
-	}
-	sealed, err := envelope.Seal(b.party.Engine, rand.Reader, pieceContext(msg), piece, to)
+	to, err := b.member.Recipient(from, who.Certs.Enc)
 	if err != nil {
 		return nil, err
 	}
-	if err := b.party.CatchUp(ctx); err != nil { // a chunk has no entry of its own that would reveal a withdrawal
+	sealed, err := envelope.Seal(b.member.Engine, rand.Reader, pieceContext(msg), piece, to)
+	if err != nil {
+		return nil, err
+	}
+	if err := b.member.CatchUp(ctx); err != nil { // a chunk has no entry of its own that would reveal a withdrawal
 		return nil, err
 	}
 	if err := b.checkStillOffered(ctx, req); err != nil {
@@ -172,7 +172,7 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 }
 
 // readPiece reads a piece of a file that the response to a request names.
-func readPiece(b *Broker, q grounds.Request, file exchange.Part, n int) ([]byte, error) {
+func readPiece(b *Broker, q decision.Request, file exchange.Part, n int) ([]byte, error) {
 	if q.Admission != nil {
 		return b.rolls.Piece(q.Admission.Entry, n)
 	}
@@ -180,28 +180,28 @@ func readPiece(b *Broker, q grounds.Request, file exchange.Part, n int) ([]byte,
 }
 
 // filesExpired reports whether an entry is a response to the requester whose list of attachments has expired.
-func filesExpired(p *party.Party, requester exchange.Dept, id ledger.ID) bool {
+func filesExpired(p *local.Member, requester exchange.Dept, id ledger.ID) bool {
 	_, entry, err := p.Access(p.Self, id)
 	return err == nil && entry.Access.Requester == requester && !outboxEnd(entry).After(p.Clock())
 }
 
 // servedRequest returns the request that this holder served with an entry, and the terms of its response.
 // The terms are nil if the outbox no longer has that response.
-func servedRequest(b *Broker, id ledger.ID) (q grounds.Request, terms *responseTerms, err error) {
-	_, entry, err := b.party.Access(b.party.Self, id)
+func servedRequest(b *Broker, id ledger.ID) (q decision.Request, terms *responseTerms, err error) {
+	_, entry, err := b.member.Access(b.member.Self, id)
 	if err != nil {
 		return q, nil, err
 	}
-	body, gap, err := b.party.BodyOf(entry)
+	body, gap, err := b.member.BodyOf(entry)
 	switch {
 	case err != nil:
 		return q, nil, err
-	case gap == party.GapErased:
-		return q, nil, party.ErasedError("broker.Piece")
+	case gap == local.GapErased:
+		return q, nil, local.ErasedError("broker.Piece")
 	case gap != "":
 		return q, nil, fmt.Errorf("read the request of entry %s: %s", id, gap)
 	}
-	if q, err = party.ReadUnverified(body.Request); err != nil {
+	if q, err = local.ReadUnverified(body.Request); err != nil {
 		return q, nil, err
 	}
 	p, _, err := b.outbox(outboxKey(q.Requester, q.ID, entry.Access.Request, false))
@@ -219,36 +219,36 @@ func (b *Broker) ReadAnnotation(ctx context.Context, signed []byte, file string)
 			Msg: msg, Hint: "do not use the copy; request the data from its holder", Err: err}
 	}
 	var text string
-	if _, err := grounds.ReadSigned(signed, &text); err != nil || json.Unmarshal([]byte(text), &a) != nil || !a.Holder.Valid() {
+	if _, err := decision.ReadSigned(signed, &text); err != nil || json.Unmarshal([]byte(text), &a) != nil || !a.Holder.Valid() {
 		return a, forged("the copy has no readable annotation", err)
 	}
-	holder, err := b.party.Member(ctx, a.Holder)
+	holder, err := b.member.Member(ctx, a.Holder)
 	if err != nil {
-		return a, party.LedgerError("broker.ReadAnnotation", err)
+		return a, local.LedgerError("broker.ReadAnnotation", err)
 	}
-	if err := b.saidOnce(holder, a, signed); err != nil {
+	if err := b.checkListedCertificates(holder, a, signed); err != nil {
 		return a, forged("the annotation is not signed by "+string(a.Holder), err)
 	}
-	if a.File != file || a.Origin != b.party.Ledger.Origin() {
+	if a.File != file || a.Origin != b.member.Ledger.Origin() {
 		return a, forged("the annotation belongs to another file", nil)
 	}
 	return a, nil
 }
 
-// saidOnce holds an annotation to the certificates that its holder lists. A copy outlives the one
+// checkListedCertificates holds an annotation to the certificates that its holder lists. A copy outlives the one
 // that it was made under, as a material does: see verifyMaterial.
-func (b *Broker) saidOnce(holder grounds.Party, a exchange.Annotation, signed []byte) error {
-	failed := party.ErrCertificate
+func (b *Broker) checkListedCertificates(holder decision.Party, a exchange.Annotation, signed []byte) error {
+	failed := local.ErrCertificate
 	for i, pair := range holder.Certs.Pairs() {
-		dept, key, err := b.party.SigningCert(pair.Sign, b.party.Clock())
+		dept, key, err := b.member.SigningCert(pair.Sign, b.member.Clock())
 		if err != nil && i > 0 { // renewed, and over since
-			dept, key, err = b.party.SigningCert(pair.Sign, a.Made)
+			dept, key, err = b.member.SigningCert(pair.Sign, a.Made)
 		}
 		if err != nil || dept != string(a.Holder) {
 			continue
 		}
 		var text string
-		if failed = party.OpenSigned(b.party.Engine, key, domainAnnotation, signed, &text); failed == nil {
+		if failed = local.OpenSigned(b.member.Engine, key, domainAnnotation, signed, &text); failed == nil {
 			return nil
 		}
 	}
@@ -256,19 +256,19 @@ func (b *Broker) saidOnce(holder grounds.Party, a exchange.Annotation, signed []
 }
 
 // verifyAnnotations checks the signed statements about attachments against the request and the disclosed fields.
-func (b *Broker) verifyAnnotations(holder grounds.Party, q grounds.Request, r grounds.Response,
+func (b *Broker) verifyAnnotations(holder decision.Party, q decision.Request, r decision.Response,
 	shown []exchange.Disclosed) error {
 	for _, signed := range r.Annotations {
 		var text string
 		var a exchange.Annotation
-		if _, err := b.party.VerifyMessage(holder, q.Holder, domainAnnotation, signed, &text, b.party.Clock()); err != nil {
+		if _, err := b.member.VerifyMessage(holder, q.Holder, domainAnnotation, signed, &text, b.member.Clock()); err != nil {
 			return err
 		}
 		if err := json.Unmarshal([]byte(text), &a); err != nil {
 			return err
 		}
 		if a.Entry != r.Entry.String() || a.Holder != q.Holder || a.Recipient != q.Requester || a.Item != q.Item || a.Purpose != q.Purpose || a.Matter != q.Matter {
-			return party.ErrSignature
+			return local.ErrSignature
 		}
 		if !slices.ContainsFunc(shown, func(f exchange.Disclosed) bool {
 			file, ok := exchange.ParsePart(f.Value)
@@ -282,6 +282,6 @@ func (b *Broker) verifyAnnotations(holder grounds.Party, q grounds.Request, r gr
 
 // hashed reports whether b is what an SM3 hash in hexadecimal says.
 func (b *Broker) hashed(hash string, content []byte) bool {
-	sum := b.party.Engine.Sum(content)
+	sum := b.member.Engine.Sum(content)
 	return hex.EncodeToString(sum[:]) == hash
 }

@@ -18,9 +18,9 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/material"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -104,15 +104,15 @@ func TestCopy(t *testing.T) {
 		if len(got) != 6 || !bytes.Equal(got["original.pdf"], content) {
 			t.Errorf("the archive has %d files", len(got))
 		}
-		note := must[exchange.Annotation](t)(w.sites[other].broker.ReadAnnotation(t.Context(), got[AnnotationSigned], file.Hash))
+		note := must[exchange.Annotation](t)(w.sites[other].broker.ReadAnnotation(t.Context(), got[annotationSigned], file.Hash))
 		if note.Recipient != asker || note.Purpose != purpose || note.Matter != testMatter || !note.Until.After(note.Made) || !bytes.Contains(got[AnnotationText], []byte(purpose)) {
 			t.Errorf("%+v", note)
 		}
-		forged := bytes.Replace(got[AnnotationSigned], []byte(testMatter), []byte("000714003000"), 1)
+		forged := bytes.Replace(got[annotationSigned], []byte(testMatter), []byte("000714003000"), 1)
 		for name, c := range map[string]struct {
 			signed []byte
 			file   string
-		}{"another matter": {forged, file.Hash}, "another file": {got[AnnotationSigned], hex.EncodeToString(make([]byte, 32))}, "nothing": {nil, file.Hash}} {
+		}{"another matter": {forged, file.Hash}, "another file": {got[annotationSigned], hex.EncodeToString(make([]byte, 32))}, "nothing": {nil, file.Hash}} {
 			if _, err := w.sites[other].broker.ReadAnnotation(t.Context(), c.signed, c.file); !exchange.Is(err, exchange.Forged) {
 				t.Errorf("%s: %v", name, err)
 			}
@@ -129,13 +129,13 @@ func TestCopy(t *testing.T) {
 			}
 		}
 		w.renew(holder, true)
-		w.advance(party.RenewalGrace + time.Second)
-		if later, err := w.sites[other].broker.ReadAnnotation(t.Context(), got[AnnotationSigned], file.Hash); err != nil || later != note {
+		w.advance(local.RenewalGrace + time.Second)
+		if later, err := w.sites[other].broker.ReadAnnotation(t.Context(), got[annotationSigned], file.Hash); err != nil || later != note {
 			t.Errorf("after its holder has renewed its certificate: %+v, %v", later, err)
 		}
-		disowned := must[grounds.Party](t)(b.party.Member(t.Context(), holder))
+		disowned := must[decision.Party](t)(b.member.Member(t.Context(), holder))
 		disowned.Certs.Earlier = nil
-		if err := b.saidOnce(disowned, note, got[AnnotationSigned]); err == nil {
+		if err := b.checkListedCertificates(disowned, note, got[annotationSigned]); err == nil {
 			t.Error("it counts under a certificate that its holder does not list any more")
 		}
 	})
@@ -240,7 +240,7 @@ func TestCopyErased(t *testing.T) {
 		copied := must[*Copy](t)(w.sites[asker].broker.Copy(t.Context(), "counter", a.ID, scanned))
 		to := &cutter{left: exchange.PieceSize, then: func() {
 			w.hold(holder, true)
-			w.ok(w.sites[asker].broker.party.Append(t.Context(), "test", w.erasure(asker, entryOf(t, a))))
+			w.ok(w.sites[asker].broker.member.Append(t.Context(), "test", w.erasure(asker, entryOf(t, a))))
 		}}
 		if err := copied.WriteFrom(t.Context(), to, 0); err == nil || exchange.AsError(err).Code != exchange.CodeErased || to.left < -exchange.PieceSize {
 			t.Errorf("%d bytes more, %v", -to.left, err)
@@ -307,10 +307,10 @@ func TestCopyOfAnother(t *testing.T) {
 					m := w.members[holder]
 					return must[material.Material](t)(material.Issue(w.engine, m.keys, rand.Reader, material.Draft{Item: marriage, Schema: 1, Subject: wife(), Issuer: holder, Cert: w.engine.Sum(m.sign),
 						IssuedAt: w.now(), Fields: []material.FieldValue{{Field: "marital_status", Value: file.String()}, {Field: "spouse_name", Value: "y"}}}))
-				}, response: func(w *world, r *grounds.Response) {
-					q := must[grounds.Request](t)(party.ReadUnverified(msg))
+				}, response: func(w *world, r *decision.Response) {
+					q := must[decision.Request](t)(local.ReadUnverified(msg))
 					note := must[[]byte](t)(json.Marshal(exchange.Annotation{Entry: r.Entry.String(), Holder: holder, Recipient: asker, Item: q.Item, Field: "marital_status", File: hash, Purpose: q.Purpose, Matter: q.Matter}))
-					r.Annotations = [][]byte{must[[]byte](t)(party.Sign(w.members[holder].keys, domainAnnotation, string(note)))}
+					r.Annotations = [][]byte{must[[]byte](t)(local.Sign(w.members[holder].keys, domainAnnotation, string(note)))}
 				}}.answer(ctx, w, msg)
 			}
 			if _, err := w.askWith(hash, question(id)); err != nil != (want != "") || err != nil && exchange.AsError(err).Code != want {

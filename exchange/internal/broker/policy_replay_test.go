@@ -12,7 +12,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/policy"
@@ -23,12 +23,12 @@ import (
 func (w *world) draft(dept exchange.Dept, replace ...string) *Draft {
 	w.t.Helper()
 	b := w.sites[dept].broker
-	words := must[rule.Vocabulary](w.t)(b.party.Words(w.t.Context()))
+	vocabulary := must[rule.Vocabulary](w.t)(b.member.RuleVocabulary(w.t.Context()))
 	change := strings.NewReplacer(replace...)
 	if dept == holder {
-		return b.Draft([]policy.Rule{must[policy.Rule](w.t)(rule.ParseRule("marriage.yaml", []byte(change.Replace(ruleText)), words))}, policy.Restrictions{})
+		return b.Draft([]policy.Rule{must[policy.Rule](w.t)(rule.ParseRule("marriage.yaml", []byte(change.Replace(ruleText)), vocabulary))}, policy.Restrictions{})
 	}
-	return b.Draft(nil, must[policy.Restrictions](w.t)(rule.ParseRestrictions(rule.RestrictionsFile, []byte(change.Replace(restrictionsText(dept))), words)))
+	return b.Draft(nil, must[policy.Restrictions](w.t)(rule.ParseRestrictions(rule.RestrictionsFile, []byte(change.Replace(restrictionsText(dept))), vocabulary)))
 }
 
 // rejudged is what a draft makes of every decision on the ledger, in order: a gap, or the
@@ -43,11 +43,11 @@ func (w *world) rejudged(d *Draft) (list []string) {
 	}
 	w.delivered()
 	for index := range d.past.Ledger.Size() {
-		r := must[Rejudged](w.t)(d.Rejudge(index))
+		r := must[Reevaluation](w.t)(d.Reevaluate(index))
 		switch {
 		case r.Decisions == 0:
 			continue
-		case r.Gap == party.GapCounted:
+		case r.Gap == local.GapCounted:
 			list = append(list, fmt.Sprint(r.Decisions, " ", r.Gap))
 		case r.Gap != "":
 			list = append(list, string(r.Gap))
@@ -116,14 +116,14 @@ func TestNotRejudged(t *testing.T) {
 	bodies := func(w *world) []map[string][]byte {
 		return []map[string][]byte{w.sites[holder].store.rows[store.KindBody], w.sites[asker].store.rows[store.KindBody]}
 	}
-	for want, do := range map[party.Gap]func(w *world, key string){
-		party.GapErased: func(w *world, key string) { w.erase(holder, ledger.ID([]byte(key)[:16])) },
-		party.GapAbsent: func(w *world, key string) {
+	for want, do := range map[local.Gap]func(w *world, key string){
+		local.GapErased: func(w *world, key string) { w.erase(holder, ledger.ID([]byte(key)[:16])) },
+		local.GapAbsent: func(w *world, key string) {
 			for _, rows := range bodies(w) {
 				delete(rows, key)
 			}
 		},
-		party.GapAltered: func(w *world, key string) {
+		local.GapAltered: func(w *world, key string) {
 			for _, rows := range bodies(w) {
 				rows[key][len(rows[key])/2] ^= 1
 			}
@@ -137,7 +137,7 @@ func TestNotRejudged(t *testing.T) {
 				for _, d := range drafts {
 					w.wantRejudged(d, "allowed")
 				}
-				do(w, string(party.BodyKey(holder, entry)))
+				do(w, string(local.BodyKey(holder, entry)))
 				for _, d := range drafts {
 					w.wantRejudged(d, string(want))
 				}
@@ -172,13 +172,13 @@ func TestNotRejudged(t *testing.T) {
 			one := entryOf(t, must[exchange.Answer](t)(w.askWith("one", question(id))))
 			two := entryOf(t, must[exchange.Answer](t)(w.askWith("two", question(id))))
 			rows := w.sites[holder].store.rows[store.KindBody]
-			rows[string(party.BodyKey(holder, one))] = bytes.Clone(rows[string(party.BodyKey(holder, two))])
+			rows[string(local.BodyKey(holder, one))] = bytes.Clone(rows[string(local.BodyKey(holder, two))])
 			w.wantRejudged(w.draft(holder), "altered", "allowed")
 
 			// One that was sealed for the entry, by whoever has the public keys.
 			b, body := w.sites[holder].broker, ledger.Body{Item: marriage, Request: []byte("?")}
 			raw := must[[]byte](t)(func() ([]byte, error) { raw, _, err := body.Encode(w.engine); return raw, err }())
-			rows[string(party.BodyKey(holder, one))] = must[[]byte](t)(b.party.SealBody(asker, w.members[asker].enc, "", one, raw))
+			rows[string(local.BodyKey(holder, one))] = must[[]byte](t)(b.member.SealBody(asker, w.members[asker].enc, "", one, raw))
 			w.wantRejudged(w.draft(holder), "altered", "allowed")
 		})
 	})

@@ -6,10 +6,10 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/material"
 	"xinqiao/exchange/internal/core/normalize"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/internal/supply/reading"
 	"xinqiao/policy"
@@ -75,18 +75,18 @@ func (q *sourceQuery) noteBirthDate(row material.Row) {
 
 // birthDateAccount counts the wrong birth dates that a department has stated for a subject. It is nil for a citizen
 // number, which contains the date.
-func birthDateAccount(b *Broker, q grounds.Request, f policy.Facts) (*account, error) {
+func birthDateAccount(b *Broker, q decision.Request, f policy.Facts) (*account, error) {
 	if q.Subject.Document == "" || f.Baseline == nil {
 		return nil, nil
 	}
 	a, err := b.account(f.Baseline.Law.GuessesCount.From(f.At), nil, "birth dates", string(q.Requester),
-		party.SubjectKey(q.Subject), string(q.Item))
-	a.tries = []gm.Digest{b.party.Engine.Sum(q.ID[:])}
+		local.SubjectKey(q.Subject), string(q.Item))
+	a.tries = []gm.Digest{b.member.Engine.Sum(q.ID[:])}
 	return a, err
 }
 
 // hasNoBirthDateGuess reports whether one more wrong birth date would exceed the rule's limit on guesses.
-func (d *decision) hasNoBirthDateGuess(quotas accounts) bool {
+func (d *evaluation) hasNoBirthDateGuess(quotas accounts) bool {
 	if quotas.birthDates == nil {
 		return false
 	}

@@ -20,7 +20,7 @@ func (q *sourceQuery) resultOfError(ctx context.Context, err error) (result, err
 	case errors.Is(err, lookup.ErrName):
 		return dataDenial(e.Reasons[0]), nil
 	case badData:
-		q.party.Log.Warn("request denied because of the source's data; run xinqiao source check",
+		q.member.Log.Warn("request denied because of the source's data; run xinqiao source check",
 			"item", string(q.req.Item), "err", err, q.trace.Attr())
 		if q.item.NeedsLists() { // the denial may say something about the rows in the requested period
 			return q.decision.guessDenial(why), nil
@@ -42,7 +42,7 @@ func (q *sourceQuery) resultOfError(ctx context.Context, err error) (result, err
 	if exchange.Is(err, exchange.Unavailable) {
 		level = slog.LevelDebug // the source is busy, or has logged its outage itself
 	}
-	q.party.Log.Log(ctx, level, "a permitted exchange failed: "+sourceFailure(err),
+	q.member.Log.Log(ctx, level, "a permitted exchange failed: "+sourceFailure(err),
 		"item", string(q.req.Item), "err", err, q.trace.Attr())
 	return result{}, sourceError(err)
 }

@@ -63,11 +63,11 @@ func (r listReader) present(rows []material.Row) (result, error) {
 	if _, totals := material.SplitViews(r.req.Views); len(rows)+len(totals) == 0 {
 		return d.noRecord(), nil
 	}
-	cert, key, err := r.party.Signer(opAnswer)
+	cert, key, err := r.member.Signer(opAnswer)
 	if err != nil {
 		return result{}, err
 	}
-	list, err := material.IssueList(r.party.Engine, key, rand.Reader, material.ListDraft{Item: r.item,
+	list, err := material.IssueList(r.member.Engine, key, rand.Reader, material.ListDraft{Item: r.item,
 		Subject: r.req.Subject, Cert: cert, At: d.at, Params: r.req.Params, Views: r.req.Views, Rows: rows,
 		Expect: func(row material.Row) (map[exchange.Field]string, error) {
 			return expectations(r.req.Expect, d.inputs.Fields, row.Value)
@@ -96,7 +96,7 @@ func (r listReader) validRows(rows []material.Row) (valid []material.Row, licenc
 			if !head.InForce(r.decision.at) || status != exchange.LicenceValid {
 				continue
 			}
-			if !r.party.HasCert(head.Cert) || !r.isRequested(row.Licence, head) {
+			if !r.member.HasCert(head.Cert) || !r.isRequested(row.Licence, head) {
 				return nil, nil, &exchange.Error{Kind: exchange.Integrity, Code: exchange.DenyMaterial,
 					Msg: "a licence is of another subject or item, or its certificate is withdrawn: issue it again"}
 			}

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/internal/supply/match"
 	"xinqiao/policy"
@@ -28,7 +28,7 @@ func (r matchReader) read(ctx context.Context) (result, error) {
 		return r.decision.allowed(content{admitted: true}), nil
 	}
 	admission := r.req.Admission
-	found, err := r.rolls.Result(ctx, r.from, admission.Entry, grounds.Digest(r.party.Engine, admission.Request),
+	found, err := r.rolls.Result(ctx, r.from, admission.Entry, decision.Digest(r.member.Engine, admission.Request),
 		r.match)
 	lookup.OriginOf(ctx).Load = found.Load
 	switch {
@@ -43,7 +43,7 @@ func (r matchReader) read(ctx context.Context) (result, error) {
 	}
 	file, _ := exchange.ParsePart(found.File)
 	manifest := exchange.Manifest{Schema: r.item.Version, Columns: match.ResultColumns(),
-		AsOf: party.FromMillis(found.DataTime), Rows: found.Hits, Absent: r.req.Subject.RollSize() - found.Hits}
+		AsOf: local.FromMillis(found.DataTime), Rows: found.Hits, Absent: r.req.Subject.RollSize() - found.Hits}
 	return r.deliver(file, manifest), nil
 }
 

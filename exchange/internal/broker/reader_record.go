@@ -54,12 +54,13 @@ func (r recordReader) presentRow(rows []material.Row) (result, error) {
 	case rows[0].Licence != nil:
 		return r.present(*rows[0].Licence), nil
 	}
-	cert, key, err := r.party.Signer(opAnswer)
+	cert, key, err := r.member.Signer(opAnswer)
 	if err != nil {
 		return result{}, err
 	}
-	m, err := material.Issue(r.party.Engine, key, rand.Reader, material.Draft{Item: r.item.Item, Schema: r.item.Version,
-		Subject: r.req.Subject, Issuer: r.party.Self, Cert: cert, IssuedAt: r.decision.at, Fields: rows[0].Fields})
+	m, err := material.Issue(r.member.Engine, key, rand.Reader, material.Draft{Item: r.item.Item,
+		Schema:  r.item.Version,
+		Subject: r.req.Subject, Issuer: r.member.Self, Cert: cert, IssuedAt: r.decision.at, Fields: rows[0].Fields})
 	if err != nil {
 		return result{}, err
 	}
@@ -73,7 +74,7 @@ func (r recordReader) present(m material.Material) result {
 	switch {
 	case err != nil:
 		return r.fault(exchange.DenyMaterial, "the source returned no material", err)
-	case !r.party.HasCert(head.Cert):
+	case !r.member.HasCert(head.Cert):
 		return r.fault(exchange.DenyMaterial,
 			"the material was signed with a certificate that is no longer valid: issue it again", nil)
 	case !r.isRequested(&m, head):

@@ -8,9 +8,9 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/material"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -39,13 +39,13 @@ func (r relationshipReader) read(ctx context.Context) (result, error) {
 func (r relationshipReader) related(ctx context.Context) (bool, error) {
 	base := r.decision.inputs.Facts.Baseline
 	actor := r.decision.inputs.Record.Request.Actor
-	moved, err := r.party.Successions(ctx)
+	moved, err := r.member.Successions(ctx)
 	if err != nil {
 		return false, err
 	}
 	at := slices.IndexFunc(base.Relationships, func(rel policy.Relationship) bool {
 		views, expect := rel.Comparisons(r.req.Subject, actor)
-		return rel.Item == r.req.Item && moved.Holder(rel.Holder, rel.Item) == r.party.Self &&
+		return rel.Item == r.req.Item && moved.Holder(rel.Holder, rel.Item) == r.member.Self &&
 			slices.Equal(views, r.req.Views) && maps.Equal(expect, r.req.Expect) &&
 			rel.Applies(base.Law, r.req.Subject, actor, r.decision.at)
 	})
@@ -110,14 +110,14 @@ func (c content) findings() (rows [][]material.Finding) {
 
 // accounts returns the quotas of a person's own request. Only the pairs that are not confirmed count: for the actor,
 // and for the subject. In the portal the latter is per actor too, so that strangers cannot lock a parent out.
-func (o OwnRequests) accounts(q grounds.Request, in inputs) (a accounts, err error) {
+func (o OwnRequests) accounts(q decision.Request, in inputs) (a accounts, err error) {
 	if !in.Facts.Own.Relationship {
 		a.birthDates, err = birthDateAccount(o.b, q, in.Facts)
 		return a, err
 	}
-	subject := party.SubjectKey(q.Subject)
-	actor := party.SubjectKey(in.Record.Request.Actor)
-	pair := []gm.Digest{o.b.party.Engine.Sum([]byte(subject + q.Subject.BirthDate + "\x00" + actor))}
+	subject := local.SubjectKey(q.Subject)
+	actor := local.SubjectKey(in.Record.Request.Actor)
+	pair := []gm.Digest{o.b.member.Engine.Sum([]byte(subject + q.Subject.BirthDate + "\x00" + actor))}
 	if in.Facts.Own.Proven && in.Facts.Own.Login != "" {
 		subject += actor
 	}
@@ -141,12 +141,12 @@ func (o OwnRequests) StillRelated(ctx context.Context, ref exchange.Relationship
 		return false, err
 	}
 	x := &incoming{Broker: o.b, from: q.Requester, req: q}
-	d := decision{at: x.party.Clock()}
-	if err := x.party.Ledger.Read(ctx, func(v *ledger.View) (err error) {
-		d.inputs.Reading, err = x.party.Reader.Read(v, q)
+	d := evaluation{at: x.member.Clock()}
+	if err := x.member.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+		d.inputs.Reading, err = x.member.Reader.Read(v, q)
 		return err
 	}); err != nil {
-		return false, party.LedgerError(opAnswer, err)
+		return false, local.LedgerError(opAnswer, err)
 	}
 	d.inputs.Facts.Signing = policy.Asserted
 	d.inputs.Facts = uncounted(d.inputs.Facts)
@@ -156,8 +156,8 @@ func (o OwnRequests) StillRelated(ctx context.Context, ref exchange.Relationship
 }
 
 // confirmedRequest returns the request of an allowed access, or the zero request if there is none or it was erased.
-func (o OwnRequests) confirmedRequest(ref exchange.RelationshipRef) (none grounds.Request, _ error) {
-	p := o.b.party
+func (o OwnRequests) confirmedRequest(ref exchange.RelationshipRef) (none decision.Request, _ error) {
+	p := o.b.member
 	if _, committed, err := p.EntryStatus(ref.Entry); err != nil || !committed {
 		return none, err
 	}

@@ -79,7 +79,7 @@ func (i inspector) fetch(ctx context.Context, item exchange.CatalogueItem, q dis
 	if bad := item.CheckParams(q.Params); bad != nil { // a restore has lost them, or the catalogue has changed
 		return nil, errors.New("the disputed period is unknown")
 	}
-	permit := policy.Inspection(i.party.Self, item.Item, q.Params)
+	permit := policy.Inspection(i.member.Self, item.Item, q.Params)
 	if source, ok := i.cfg.Source.(rowSource); ok && item.NeedsLists() {
 		rows, _, err := source.FetchRows(ctx, permit, item, q.Subject)
 		return rows, err
@@ -97,8 +97,8 @@ func (i inspector) hasEnded(ctx context.Context, m *material.Material, field exc
 	if err != nil {
 		return false, err
 	}
-	state, _, err := i.licences.Status(ctx, i.party.Self, &licence.Ref{Material: head.ID})
+	state, _, err := i.licences.Status(ctx, i.member.Self, &licence.Ref{Material: head.ID})
 	ended := state == exchange.LicenceRevoked || state == exchange.LicenceReplaced ||
 		state == exchange.LicenceSuspended && field == ""
-	return ended || !head.InForce(i.party.Clock()), err
+	return ended || !head.InForce(i.member.Clock()), err
 }

@@ -39,7 +39,7 @@ func TestErasureFollowsTheDeclaredRules(t *testing.T) {
 
 // forget deletes what has expired.
 func (b *Broker) forget(ctx context.Context) (err error) {
-	for _, o := range b.party.Lifecycle.Owners() {
+	for _, o := range b.member.Lifecycle.Owners() {
 		if o.Expire != nil {
 			err = errors.Join(err, o.Expire(ctx))
 		}

@@ -9,7 +9,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/ledger/store"
@@ -44,7 +44,7 @@ func TestRecovery(t *testing.T) {
 		"only the other party gets a detail, and not after its erasure": func(t *testing.T, w *world) {
 			a := must[exchange.Answer](t)(w.askWith("k", question(w.consent(5))))
 			h := w.sites[holder].broker
-			sealed, _, err := h.party.Bodies.Get(party.BodyKey(holder, entryOf(t, a)))
+			sealed, _, err := h.member.Bodies.Get(local.BodyKey(holder, entryOf(t, a)))
 			w.ok(err)
 			sent := func(to exchange.Dept) bool {
 				request := canon.MustMarshal(map[int][]uint64{1: {0, 1 << 40, a.Receipt.Index}})
@@ -111,7 +111,7 @@ func (w *world) wantLost(size uint64, vaultLost, item, issuing bool) {
 func lostLicences(t *testing.T, w *world) {
 	w.licences()
 	s := w.sites[holder]
-	backUp := func() { w.ok(licence.BeginBackup(s.broker.db, s.broker.party.Clock())) }
+	backUp := func() { w.ok(licence.BeginBackup(s.broker.db, s.broker.member.Clock())) }
 	backUp()
 	w.wantLost(0, true, false, false)
 	first := maps.Clone(s.store.rows["licencename"])
@@ -138,7 +138,7 @@ func lostUnmarkedLicences(_ *testing.T, w *world) {
 	s := w.sites[holder]
 	w.changeLicence(w.issueLicence(licenceForm("A1", "married")).ID, exchange.LicenceRevoked)
 	known := w.issueLicence(licenceForm("A2", "married"))
-	size := s.broker.party.Ledger.Size()
+	size := s.broker.member.Ledger.Size()
 	w.changeLicence(known.ID, exchange.LicenceRevoked)
 	w.wantLost(size, false, false, false)
 	w.wantLost(size, true, true, false)

@@ -189,7 +189,7 @@ func TestRefusalCountsAlways(t *testing.T) {
 				if w.refused(w.consent(5)); len(w.inquiries(holder)) != 0 {
 					t.Error("asked again at once")
 				}
-				if s := countNotices(t, w.sites[holder].broker); s.Unheard.All != 0 {
+				if s := countNotices(t, w.sites[holder].broker); s.Unconfirmed.All != 0 {
 					t.Errorf("counted: %+v", s)
 				}
 			})

@@ -5,8 +5,8 @@ import (
 	"context"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -19,34 +19,34 @@ func Relied(ctx context.Context, b *Broker, id string) (exchange.Answer, error) 
 	if err != nil {
 		return none, noResponse(op)
 	}
-	if err := b.party.Sync(ctx); err != nil {
+	if err := b.member.Sync(ctx); err != nil {
 		return none, err
 	}
 	stored, ok, err := b.tables.answers.Get(key[:])
 	if err != nil || !ok {
 		return none, cmp.Or(err, error(noResponse(op)))
 	}
-	receipt, entry, err := b.party.Receipt(ctx, stored.Author, stored.Entry)
+	receipt, entry, err := b.member.Receipt(ctx, stored.Author, stored.Entry)
 	if err != nil {
 		return none, err
 	}
-	q, err := sentRequest(b.party, entry)
+	q, err := sentRequest(b.member, entry)
 	if err != nil || q.Item == "" { // it was erased a moment ago
 		return none, cmp.Or(err, error(noResponse(op)))
 	}
 	a := stored.Answer
 	var withdrawn string
-	err = b.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	err = b.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		withdrawn = endedFact(v, entry.Access)
 		if withdrawn == "" || withdrawn == ledger.SlotAuthority.String() || withdrawn == ledger.SlotCase.String() {
-			now, _ := b.party.Reader.Read(v, q)
-			f := withBasisInForce(now.Facts, q.Signing(b.party.Engine))
-			withdrawn = deniedUnder(v, b.party.Reader, f, entry.Access, q, a.Retain)
+			now, _ := b.member.Reader.Read(v, q)
+			f := withBasisInForce(now.Facts, q.Signing(b.member.Engine))
+			withdrawn = deniedUnder(v, b.member.Reader, f, entry.Access, q, a.Retain)
 		}
 		return nil
 	})
 	if err != nil {
-		return none, party.LedgerError(op, err)
+		return none, local.LedgerError(op, err)
 	}
 	if withdrawn != "" {
 		return none, withdrawnError(exchange.DenyWithdrawn, withdrawn)
@@ -59,15 +59,15 @@ func Relied(ctx context.Context, b *Broker, id string) (exchange.Answer, error) 
 }
 
 // RequestOf returns the request of a stored response. It is empty for an unknown, denied or erased one.
-func RequestOf(ctx context.Context, b *Broker, id string) (none grounds.Request, _ error) {
+func RequestOf(ctx context.Context, b *Broker, id string) (none decision.Request, _ error) {
 	key, _ := ledger.ParseID(id) // no response has the zero ID
 	stored, ok, err := b.tables.answers.Get(key[:])
 	if err != nil || !ok || stored.Answer.Outcome == exchange.Refused {
 		return none, err
 	}
-	_, entry, err := b.party.Receipt(ctx, stored.Author, stored.Entry)
+	_, entry, err := b.member.Receipt(ctx, stored.Author, stored.Entry)
 	if err != nil {
 		return none, err
 	}
-	return sentRequest(b.party, entry)
+	return sentRequest(b.member, entry)
 }

@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -59,7 +59,7 @@ func TestRenewalOnTheWay(t *testing.T) {
 						}
 						for _, d := range []exchange.Dept{holder, asker} {
 							a := w.accesses(d)[0]
-							if _, ok, err := w.sites[d].broker.party.Body(holder, a.id); err != nil || !ok {
+							if _, ok, err := w.sites[d].broker.member.Body(holder, a.id); err != nil || !ok {
 								t.Errorf("%s cannot read the detail of its first exchange: %t %v", d, ok, err)
 							}
 						}
@@ -103,10 +103,10 @@ func TestOldCertificateEnds(t *testing.T) {
 		code exchange.Code // why the old request is denied; empty if it is not
 	}{
 		{"requester renewed", asker, true, 0, ""},
-		{"requester renewed long ago", asker, true, party.RenewalGrace + time.Second, exchange.CodeSignature},
+		{"requester renewed long ago", asker, true, local.RenewalGrace + time.Second, exchange.CodeSignature},
 		{"requester replaced a lost key", asker, false, 0, exchange.CodeSignature},
 		{"holder renewed", holder, true, 0, ""},
-		{"holder renewed long ago", holder, true, party.RenewalGrace + time.Second, exchange.CodeAudience},
+		{"holder renewed long ago", holder, true, local.RenewalGrace + time.Second, exchange.CodeAudience},
 		{"holder replaced a lost key", holder, false, 0, exchange.CodeAudience},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -118,7 +118,7 @@ func TestOldCertificateEnds(t *testing.T) {
 				if tc.wait > 0 { // the authority's word carries the ledger's clock over
 					w.decree(ledger.FactChange{Type: ledger.FactMember, Key: "elsewhere", Action: ledger.Set})
 				}
-				q.Issued, q.Expires = w.now().UnixMilli(), w.now().Add(party.RequestLife).UnixMilli()
+				q.Issued, q.Expires = w.now().UnixMilli(), w.now().Add(local.RequestLife).UnixMilli()
 				out := must[[]byte](t)(w.sites[holder].broker.Answer(t.Context(), asker, w.signed(w.members[asker], q)))
 				if tc.code == "" {
 					if w.released(holder) != 1 {

@@ -11,27 +11,27 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
 
 // request returns what the asker's node would sign for the question.
-func (w *world) request(q exchange.Question) grounds.Request {
+func (w *world) request(q exchange.Question) decision.Request {
 	w.t.Helper()
 	a := must[storedRequest](w.t)(w.sites[asker].broker.newRequest(w.t.Context(), q, gm.Digest{}))
-	return must[grounds.Request](w.t)(party.ReadUnverified(a.Request))
+	return must[decision.Request](w.t)(local.ReadUnverified(a.Request))
 }
 
-func (w *world) signed(m *member, r grounds.Request) []byte {
+func (w *world) signed(m *member, r decision.Request) []byte {
 	w.t.Helper()
-	return must[[]byte](w.t)(party.Sign(m.keys, grounds.DomainRequest, r))
+	return must[[]byte](w.t)(local.Sign(m.keys, decision.DomainRequest, r))
 }
 
 // denial reads what the holder answered; it fails unless that is a denial which
 // the holder signed.
-func (w *world) denial(out []byte) grounds.Response {
+func (w *world) denial(out []byte) decision.Response {
 	w.t.Helper()
 	var r reply
 	if err := canon.Unmarshal(out, &r); err != nil {
@@ -40,8 +40,8 @@ func (w *world) denial(out []byte) grounds.Response {
 	if r.Sealed != nil || r.Denial == nil {
 		w.t.Fatal("the reply is not a denial")
 	}
-	var resp grounds.Response
-	if err := party.OpenSigned(w.engine, w.sites[holder].generations()[0].keys.SignPublic(), domainResponse, r.Denial, &resp); err != nil {
+	var resp decision.Response
+	if err := local.OpenSigned(w.engine, w.sites[holder].generations()[0].keys.SignPublic(), domainResponse, r.Denial, &resp); err != nil {
 		w.t.Fatal(err)
 	}
 	if resp.Outcome != exchange.Refused || resp.Presentation != nil || len(resp.Reasons) == 0 {
@@ -71,82 +71,83 @@ func TestDishonestRequester(t *testing.T) {
 	c := newCast(t)
 	for _, test := range []struct {
 		name   string
-		do     func(w *world, r *grounds.Request)
+		do     func(w *world, r *decision.Request)
 		signer exchange.Dept // asker when empty
 		from   exchange.Dept // asker when empty
 		code   exchange.Code // one that must be among the reasons
 	}{
-		{"forged signature", func(*world, *grounds.Request) {}, other, asker, exchange.CodeSignature},
-		{"another department's request replayed", func(*world, *grounds.Request) {}, asker, other,
+		{"forged signature", func(*world, *decision.Request) {}, other, asker, exchange.CodeSignature},
+		{"another department's request replayed", func(*world, *decision.Request) {}, asker, other,
 			exchange.CodeSignature},
-		{"in another's name", func(_ *world, r *grounds.Request) { r.Requester = other }, "", "",
+		{"in another's name", func(_ *world, r *decision.Request) { r.Requester = other }, "", "",
 			exchange.CodeSignature},
-		{"another certificate", func(_ *world, r *grounds.Request) { r.RequesterCert[0] ^= 1 }, "", "",
+		{"another certificate", func(_ *world, r *decision.Request) { r.RequesterCert[0] ^= 1 }, "", "",
 			exchange.CodeSignature},
-		{"for another department", func(_ *world, r *grounds.Request) { r.Holder = other }, "", "",
+		{"for another department", func(_ *world, r *decision.Request) { r.Holder = other }, "", "",
 			exchange.CodeAudience},
-		{"for another certificate of the holder", func(_ *world, r *grounds.Request) { r.HolderCert[0] ^= 1 }, "", "", exchange.CodeAudience},
-		{"for another ledger", func(_ *world, r *grounds.Request) { r.Origin = "another.example/ledger" }, "", "", exchange.CodeAudience},
-		{"unknown suite", func(_ *world, r *grounds.Request) { r.Suite = "SM-0" }, "", "", exchange.CodeSuite},
-		{"no id", func(_ *world, r *grounds.Request) { r.ID = ledger.ID{} }, "", "", exchange.CodeField},
-		{"another epoch's tag", func(_ *world, r *grounds.Request) { r.Epoch = "2026-08" }, "", "", exchange.CodeField},
-		{"expired", func(w *world, r *grounds.Request) { w.advance(6 * time.Minute) }, "", "", exchange.CodeExpired},
-		{"from the future", func(_ *world, r *grounds.Request) {
+		{"for another certificate of the holder", func(_ *world, r *decision.Request) { r.HolderCert[0] ^= 1 }, "", "", exchange.CodeAudience},
+		{"for another ledger", func(_ *world, r *decision.Request) { r.Origin = "another.example/ledger" }, "", "", exchange.CodeAudience},
+		{"unknown suite", func(_ *world, r *decision.Request) { r.Suite = "SM-0" }, "", "", exchange.CodeSuite},
+		{"no id", func(_ *world, r *decision.Request) { r.ID = ledger.ID{} }, "", "", exchange.CodeField},
+		{"another epoch's tag", func(_ *world, r *decision.Request) { r.Epoch = "2026-08" }, "", "",
+			exchange.CodeField},
+		{"expired", func(w *world, r *decision.Request) { w.advance(6 * time.Minute) }, "", "", exchange.CodeExpired},
+		{"from the future", func(_ *world, r *decision.Request) {
 			r.Issued += time.Minute.Milliseconds()
 		}, "", "", exchange.CodeExpired},
-		{"from another month", func(_ *world, r *grounds.Request) {
+		{"from another month", func(_ *world, r *decision.Request) {
 			r.Issued -= 60 * 24 * time.Hour.Milliseconds()
-			r.Expires, r.Epoch = r.Issued+60_000, ledger.Epoch(party.FromMillis(r.Issued))
+			r.Expires, r.Epoch = r.Issued+60_000, ledger.Epoch(local.FromMillis(r.Issued))
 		}, "", "", exchange.CodeExpired},
-		{"valid for a day", func(_ *world, r *grounds.Request) { r.Expires += 24 * time.Hour.Milliseconds() }, "", "", exchange.CodeExpired},
-		{"valid for ever by overflow", func(_ *world, r *grounds.Request) {
+		{"valid for a day", func(_ *world, r *decision.Request) { r.Expires += 24 * time.Hour.Milliseconds() }, "", "", exchange.CodeExpired},
+		{"valid for ever by overflow", func(_ *world, r *decision.Request) {
 			r.Issued = -1 << 63
-			r.Expires, r.Epoch = 1<<62, ledger.Epoch(party.FromMillis(r.Issued))
+			r.Expires, r.Epoch = 1<<62, ledger.Epoch(local.FromMillis(r.Issued))
 		}, "", "", exchange.CodeExpired},
-		{"expires before it was issued", func(_ *world, r *grounds.Request) { r.Expires = r.Issued - 1 }, "", "", exchange.CodeExpired},
-		{"no tag", func(_ *world, r *grounds.Request) { r.Tag = ledger.Tag{} }, "", "", exchange.CodeField},
-		{"an operator who writes on terminals", func(_ *world, r *grounds.Request) { r.Operator.Operator = escape }, "", "", exchange.CodeField},
-		{"no view", func(_ *world, r *grounds.Request) { r.Views = nil }, "", "", exchange.CodeNoViews},
-		{"a view twice", func(_ *world, r *grounds.Request) { r.Views = append(r.Views, r.Views[0]) }, "", "", exchange.CodeField},
-		{"too many views", func(_ *world, r *grounds.Request) { r.Views = manyViews(65) }, "", "", exchange.CodeField},
-		{"malformed item", func(_ *world, r *grounds.Request) { r.Item = "civil" }, "", "", exchange.CodeField},
-		{"a subject who could be real", func(_ *world, r *grounds.Request) {
+		{"expires before it was issued", func(_ *world, r *decision.Request) { r.Expires = r.Issued - 1 }, "", "", exchange.CodeExpired},
+		{"no tag", func(_ *world, r *decision.Request) { r.Tag = ledger.Tag{} }, "", "", exchange.CodeField},
+		{"an operator who writes on terminals", func(_ *world, r *decision.Request) { r.Operator.Operator = escape }, "", "", exchange.CodeField},
+		{"no view", func(_ *world, r *decision.Request) { r.Views = nil }, "", "", exchange.CodeNoViews},
+		{"a view twice", func(_ *world, r *decision.Request) { r.Views = append(r.Views, r.Views[0]) }, "", "", exchange.CodeField},
+		{"too many views", func(_ *world, r *decision.Request) { r.Views = manyViews(65) }, "", "", exchange.CodeField},
+		{"malformed item", func(_ *world, r *decision.Request) { r.Item = "civil" }, "", "", exchange.CodeField},
+		{"a subject who could be real", func(_ *world, r *decision.Request) {
 			r.Subject.ID = r.Subject.ID[:17] + string(exchange.CitizenCheck(r.Subject.ID[:17]))
 		}, "", "", exchange.CodeSubject},
-		{"a field that is not permitted", func(_ *world, r *grounds.Request) { r.Views = []exchange.View{value("photo")} }, "", "", exchange.DenyField},
-		{"a field beyond the consent", func(_ *world, r *grounds.Request) { r.Views = []exchange.View{value("registered_on")} }, "", "", exchange.DenyAuthScope},
-		{"another item", func(_ *world, r *grounds.Request) { r.Item = "civil/adoption-record" }, "", "", exchange.DenyUnknownItem},
-		{"another purpose", func(_ *world, r *grounds.Request) { r.Purpose = "social-subsidy" }, "", "", exchange.DenyAuthScope},
-		{"another matter", func(_ *world, r *grounds.Request) { r.Matter = "000714003000" }, "", "",
+		{"a field that is not permitted", func(_ *world, r *decision.Request) { r.Views = []exchange.View{value("photo")} }, "", "", exchange.DenyField},
+		{"a field beyond the consent", func(_ *world, r *decision.Request) { r.Views = []exchange.View{value("registered_on")} }, "", "", exchange.DenyAuthScope},
+		{"another item", func(_ *world, r *decision.Request) { r.Item = "civil/adoption-record" }, "", "", exchange.DenyUnknownItem},
+		{"another purpose", func(_ *world, r *decision.Request) { r.Purpose = "social-subsidy" }, "", "", exchange.DenyAuthScope},
+		{"another matter", func(_ *world, r *decision.Request) { r.Matter = "000714003000" }, "", "",
 			exchange.DenyAuthScope},
-		{"no authority", func(_ *world, r *grounds.Request) { r.Authority = nil }, "", "", exchange.DenyNoAuthority},
-		{"an authority that was never registered", func(_ *world, r *grounds.Request) { r.Authority.Key = "0123456789abcdef0123456789abcdef" }, "", "", exchange.DenyNoAuthority},
-		{"an authority record that was edited", func(w *world, r *grounds.Request) {
+		{"no authority", func(_ *world, r *decision.Request) { r.Authority = nil }, "", "", exchange.DenyNoAuthority},
+		{"an authority that was never registered", func(_ *world, r *decision.Request) { r.Authority.Key = "0123456789abcdef0123456789abcdef" }, "", "", exchange.DenyNoAuthority},
+		{"an authority record that was edited", func(w *world, r *decision.Request) {
 			rec := must[authority.Record](w.t)(authority.Decode(r.Authority.Record))
 			rec.Use.MaxReads = 9
 			r.Authority.Record = must[[]byte](w.t)(rec.Encode())
 		}, "", "", exchange.DenyNoAuthority},
-		{"another salt", func(_ *world, r *grounds.Request) { r.Authority.Salt[0] ^= 1 }, "", "",
+		{"another salt", func(_ *world, r *decision.Request) { r.Authority.Salt[0] ^= 1 }, "", "",
 			exchange.DenyNoAuthority},
-		{"consent about another person", func(_ *world, r *grounds.Request) { r.Subject = stranger() }, "", "", exchange.DenyAuthScope},
-		{"consent for another case", func(w *world, r *grounds.Request) {
+		{"consent about another person", func(_ *world, r *decision.Request) { r.Subject = stranger() }, "", "", exchange.DenyAuthScope},
+		{"consent for another case", func(w *world, r *decision.Request) {
 			w.ok(w.sites[asker].broker.consents.OpenCase(w.t.Context(), "ZJ-2026-0999", holder, r.Subject))
 			r.Case.Case = "ZJ-2026-0999"
 			w.ok(w.sites[asker].broker.consents.AttachCase(r))
 		}, "", "", exchange.DenyAuthScope},
-		{"no case", func(_ *world, r *grounds.Request) { r.Case.Key = "" }, "", "", exchange.DenyCase},
-		{"a case that does not open its commitment", func(_ *world, r *grounds.Request) { r.Case.Salt[0] ^= 1 }, "", "", exchange.DenyCase},
-		{"another department's case", func(w *world, r *grounds.Request) {
+		{"no case", func(_ *world, r *decision.Request) { r.Case.Key = "" }, "", "", exchange.DenyCase},
+		{"a case that does not open its commitment", func(_ *world, r *decision.Request) { r.Case.Salt[0] ^= 1 }, "", "", exchange.DenyCase},
+		{"another department's case", func(w *world, r *decision.Request) {
 			b := w.sites[other].broker
 			w.ok(b.consents.OpenCase(w.t.Context(), testCase, holder, r.Subject))
 			w.ok(b.consents.AttachCase(r))
 		}, "", "", exchange.DenyCase},
-		{"an invented operator", func(_ *world, r *grounds.Request) { r.Operator.Operator = "op-9999" }, "", "", exchange.DenyOperator},
-		{"a role that the ticket does not give", func(_ *world, r *grounds.Request) { r.Operator.Role = "reviewer" }, "", "", exchange.DenyOperator},
-		{"another department's operator", func(w *world, r *grounds.Request) {
+		{"an invented operator", func(_ *world, r *decision.Request) { r.Operator.Operator = "op-9999" }, "", "", exchange.DenyOperator},
+		{"a role that the ticket does not give", func(_ *world, r *decision.Request) { r.Operator.Role = "reviewer" }, "", "", exchange.DenyOperator},
+		{"another department's operator", func(w *world, r *decision.Request) {
 			r.Operator.Salt = w.members[other].tickets[0].Salt
 		}, "", "", exchange.DenyOperator},
-		{"a mode that the holder cannot present", func(_ *world, r *grounds.Request) {
+		{"a mode that the holder cannot present", func(_ *world, r *decision.Request) {
 			r.Views = []exchange.View{{Field: "remarks", Mode: exchange.Mask}}
 		}, "", "", exchange.DenyAuthScope},
 	} {
@@ -178,7 +179,7 @@ func TestDishonestRequester(t *testing.T) {
 				}
 				// Whatever was sent, an auditor finds no fault with the holder.
 				a, d := w.detail(holder, again.Entry)
-				if err := grounds.Asked(w.engine, origin, a, d, w.signedBy(from)); err != nil || d.Operator == escape {
+				if err := decision.Asked(w.engine, origin, a, d, w.signedBy(from)); err != nil || d.Operator == escape {
 					t.Errorf("by %q: %v", d.Operator, err)
 				}
 			})
@@ -195,7 +196,7 @@ func TestTagOracle(t *testing.T) {
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		r := w.request(question(""))
 		r.Issued -= 60 * 24 * time.Hour.Milliseconds()
-		r.Expires, r.Epoch = r.Issued+60_000, ledger.Epoch(party.FromMillis(r.Issued))
+		r.Expires, r.Epoch = r.Issued+60_000, ledger.Epoch(local.FromMillis(r.Issued))
 		must[[]byte](t)(w.sites[holder].broker.Answer(t.Context(), asker, w.signed(w.members[asker], r)))
 		got := w.accesses(holder)[0]
 		if got.HolderTag != (ledger.Tag{}) || got.Epoch != ledger.Epoch(w.now()) {
@@ -294,10 +295,10 @@ func TestRecordUnderTwoKeys(t *testing.T) {
 		r := w.request(question(w.consent(1)))
 		rec := must[authority.Record](t)(authority.Decode(r.Authority.Record))
 		r.Authority.Key = ledger.NewID().String()
-		entry := b.party.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: r.Authority.Key, Action: ledger.Set,
+		entry := b.member.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: r.Authority.Key, Action: ledger.Set,
 			Provider: holder, Grantee: asker, NotBefore: rec.NotBefore, NotAfter: rec.NotAfter, MaxReads: rec.Use.MaxReads,
 			Commitment: must[gm.Digest](t)(rec.Commitment(w.engine, r.Authority.Salt[:]))})
-		if err := b.party.Append(t.Context(), "test", entry); err != nil {
+		if err := b.member.Append(t.Context(), "test", entry); err != nil {
 			t.Fatal(err)
 		}
 		resp := w.denial(must[[]byte](t)(w.sites[holder].broker.Answer(t.Context(), asker, w.signed(w.members[asker], r))))

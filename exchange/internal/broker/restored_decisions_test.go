@@ -63,7 +63,7 @@ func (b *backup) connect() {
 			return reply, err
 		}
 	})
-	requester.party.Mark = func(_ context.Context, m lifecycle.Mark) error {
+	requester.member.Mark = func(_ context.Context, m lifecycle.Mark) error {
 		b.since.Marks = append(b.since.Marks, m)
 		return nil
 	}
@@ -75,7 +75,7 @@ func (b *backup) putBack() (*Broker, []string) {
 	s := b.sites[asker]
 	s.store.rows = cloneRows(b.rows)
 	b.connect()
-	holds := must[[]string](b.t)(s.broker.party.Lifecycle.Reconcile(b.t.Context(), b.since))
+	holds := must[[]string](b.t)(s.broker.member.Lifecycle.Reconcile(b.t.Context(), b.since))
 	b.ok(s.broker.recovery.Update(func(s *recovery.State) { s.Holds = holds }))
 	return s.broker, holds
 }
@@ -250,7 +250,7 @@ func earlyWithdrawalAfterRestore(t *testing.T, w *world) {
 	form, withdrawal := ca.certify(wife(), 24*time.Hour).consent(w.ownForm(5))
 	b := w.backUp()
 	requester := w.sites[asker].broker
-	id, _, err := requester.party.Reader.OwnID(*form.Signature)
+	id, _, err := requester.member.Reader.OwnID(*form.Signature)
 	w.ok(err)
 	if _, err := requester.consents.WithdrawSigned(t.Context(), "app", id.String(), withdrawal); !exchange.Is(err,
 		exchange.NotFound) {
@@ -356,7 +356,7 @@ func erasedAccess(t *testing.T, w *world) {
 	w.pass(40 * 24 * time.Hour)
 	expiry := w.erasure(holder, entryOf(t, old))
 	expiry.Erase.Reason = ledger.EraseRetention
-	w.ok(w.sites[holder].broker.party.Append(t.Context(), "test", expiry))
+	w.ok(w.sites[holder].broker.member.Append(t.Context(), "test", expiry))
 	if _, holds := b.putBack(); !slices.Equal(holds, []string{fmt.Sprint("notice:", a.Receipt.Index)}) {
 		t.Errorf("holds: %v", holds)
 	}

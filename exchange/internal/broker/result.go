@@ -37,13 +37,13 @@ type content struct {
 }
 
 // allowed returns the result that discloses c.
-func (d *decision) allowed(c content) result {
+func (d *evaluation) allowed(c content) result {
 	return result{outcome: exchange.Allowed, content: c, retain: d.Obligations.Retain,
 		usesQuota: d.inputs.accounts, revealsExistence: true}
 }
 
 // noRecord uses the same quota as a record does, so that the counters reveal nothing.
-func (d *decision) noRecord() result {
+func (d *evaluation) noRecord() result {
 	r := d.allowed(content{})
 	r.outcome = exchange.NoRecord
 	return r
@@ -56,7 +56,8 @@ func denial(reasons ...exchange.Reason) result {
 
 // fault is a denial that the holder's operator has to fix. Only the log gets the cause.
 func (x *incoming) fault(code exchange.Code, cause string, err error) result {
-	x.party.Log.Error("a permitted exchange is denied: "+cause, "item", string(x.req.Item), "requester", string(x.from),
+	x.member.Log.Error("a permitted exchange is denied: "+cause, "item", string(x.req.Item), "requester",
+		string(x.from),
 		"err", err, x.trace.Attr())
 	return denial(exchange.Reason{Code: code})
 }
@@ -71,7 +72,7 @@ func dataDenial(why exchange.Reason) result {
 
 // guessDenial is a dataDenial that reveals something about the compared values. Comparisons ("probes") have a quota, so
 // that a requester cannot guess its way to a value. This denial uses that quota, but does not count as a read.
-func (d *decision) guessDenial(why exchange.Reason) result {
+func (d *evaluation) guessDenial(why exchange.Reason) result {
 	r := dataDenial(why)
 	r.usesQuota.probes = d.inputs.accounts.probes
 	r.usesQuota.names = d.inputs.accounts.names
@@ -79,7 +80,7 @@ func (d *decision) guessDenial(why exchange.Reason) result {
 }
 
 // nameDenial is a dataDenial for a wrong subject name. It rules out one name, so it counts as exactly one guess.
-func (d *decision) nameDenial(why exchange.Reason) result {
+func (d *evaluation) nameDenial(why exchange.Reason) result {
 	r := dataDenial(why)
 	r.usesQuota.probes = cmp.Or(d.inputs.accounts.names, d.inputs.accounts.probes).forWrongName()
 	return r

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -13,7 +13,7 @@ import (
 // retention follows each response until its disposal. Timers put a late one into one of two sets, so that counting the
 // late ones reads none.
 type retention struct {
-	party    *party.Party
+	member   *local.Member
 	retained records.Unencrypted[time.Time]
 
 	overdue     records.Unencrypted[struct{}] // received, and not disposed of in time
@@ -25,8 +25,8 @@ type retention struct {
 // retentionLock keeps a response from entering a set while it is disposed of.
 const retentionLock = "\x00retention"
 
-func newRetention(p *party.Party, retained records.Unencrypted[time.Time]) *retention {
-	r := &retention{party: p, retained: retained,
+func newRetention(p *local.Member, retained records.Unencrypted[time.Time]) *retention {
+	r := &retention{member: p, retained: retained,
 		overdue:     records.NewPlain(p.DB, "overdue", records.Empty(), records.UntilDisposed, records.Deleted),
 		uncertified: records.NewPlain(p.DB, "uncertified", records.Empty(), records.UntilDisposed, records.Deleted),
 	}
@@ -36,7 +36,7 @@ func newRetention(p *party.Party, retained records.Unencrypted[time.Time]) *rete
 }
 
 func (r *retention) received(key []byte) bool {
-	return len(key) > len(ledger.ID{}) && string(key[len(ledger.ID{}):]) != string(r.party.Self)
+	return len(key) > len(ledger.ID{}) && string(key[len(ledger.ID{}):]) != string(r.member.Self)
 }
 
 func (r *retention) lateTimers(key []byte, until time.Time) []records.Timer {
@@ -56,7 +56,7 @@ func (r *retention) eventTimers(key []byte, until time.Time) []records.Timer {
 // start returns the changes that note until when the requester may keep a response. Both parties note it, without
 // encryption. A holder that does not say how long gives no time at all.
 func (r *retention) start(e ledger.Entry, retain string) []records.Change {
-	key, until := party.BodyKey(e.Author, e.ID), party.AddPeriod(party.FromMillis(e.Origin), retain)
+	key, until := local.BodyKey(e.Author, e.ID), local.AddPeriod(local.FromMillis(e.Origin), retain)
 	changes := []records.Change{r.retained.Set(key, until), r.late.Set(r.lateTimers(key, until)[0])}
 	for _, t := range r.eventTimers(key, until) {
 		changes = append(changes, r.announce.Set(t))
@@ -66,7 +66,7 @@ func (r *retention) start(e ledger.Entry, retain string) []records.Change {
 
 // end stops following the responses with these keys, in one transaction with the changes.
 func (r *retention) end(keys [][]byte, changes ...records.Change) error {
-	defer r.party.DB.Lock(retentionLock)()
+	defer r.member.DB.Lock(retentionLock)()
 	for _, key := range keys {
 		if until, found, err := r.retained.Get(key); found && err == nil { // otherwise its timers expire by themselves
 			changes = append(changes, r.late.Unset(r.lateTimers(key, until)[0]),
@@ -74,13 +74,13 @@ func (r *retention) end(keys [][]byte, changes ...records.Change) error {
 		}
 		changes = append(changes, r.retained.Unset(key), r.overdue.Unset(key), r.uncertified.Unset(key))
 	}
-	return r.party.DB.Commit(changes...)
+	return r.member.DB.Commit(changes...)
 }
 
 // count returns how many responses are late: received ones, and provided ones.
 func (r *retention) count(ctx context.Context) (own, others int, err error) {
 	lock := func([]byte) string { return retentionLock }
-	errFire := r.late.Fire(ctx, r.party.Clock(), lock, r.markLate)
+	errFire := r.late.Fire(ctx, r.member.Clock(), lock, r.markLate)
 	own, errOwn := r.overdue.Count()
 	others, err = r.uncertified.Count()
 	return own, others, errors.Join(errFire, errOwn, err)
@@ -90,10 +90,10 @@ func (r *retention) markLate(t records.Timer) ([]records.Change, error) {
 	if _, found, err := r.retained.Get(t.Key); err != nil || !found || len(t.Key) <= len(ledger.ID{}) {
 		return nil, err
 	}
-	leaf, _, err := r.party.Access(ofBody(t.Key))
+	leaf, _, err := r.member.Access(ofBody(t.Key))
 	switch {
 	case errors.Is(err, ledger.ErrNotFound): // prepared and never recorded, unless this node's ledger is behind
-		t.At = r.party.Clock().Add(disposeWithin)
+		t.At = r.member.Clock().Add(disposeWithin)
 		return []records.Change{r.late.Set(t)}, nil
 	case err != nil:
 		return nil, err

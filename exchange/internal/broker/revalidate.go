@@ -7,8 +7,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
@@ -19,7 +19,7 @@ import (
 // changes and the request is still permitted, the response stays valid under its original entry.
 type revalidator struct {
 	ledger *ledger.Ledger
-	reader *grounds.Reader
+	reader *decision.Reader
 	engine gm.Engine
 }
 
@@ -34,7 +34,7 @@ type responseTerms struct {
 
 // release passes a response through the ledger's gate. If terms is nil, any replaced fact denies the release.
 func (r revalidator) release(ctx context.Context, receipt ledger.Receipt, gate ledger.Gate, response gm.Digest,
-	q grounds.Request, terms *responseTerms) error {
+	q decision.Request, terms *responseTerms) error {
 	if err := r.checkNotSuspended(ctx, receipt.Index(), q); err != nil {
 		return err
 	}
@@ -52,7 +52,7 @@ func (r revalidator) release(ctx context.Context, receipt ledger.Receipt, gate l
 }
 
 // current is Ledger.Current, except that it accepts replaced facts that still permit the request.
-func (r revalidator) current(ctx context.Context, a ledger.Access, q grounds.Request, terms responseTerms) (
+func (r revalidator) current(ctx context.Context, a ledger.Access, q decision.Request, terms responseTerms) (
 	slot ledger.Slot, ok bool, err error) {
 	if slot, ok = r.ledger.Current(&a); ok {
 		return slot, ok, nil
@@ -67,19 +67,19 @@ func (r revalidator) current(ctx context.Context, a ledger.Access, q grounds.Req
 
 // revalidate calls accept with the current basis if that basis permits the response. A fact can change between the
 // evaluation and accept, so it repeats until accept succeeds or the basis stays the same.
-func (r revalidator) revalidate(ctx context.Context, q grounds.Request, terms responseTerms,
+func (r revalidator) revalidate(ctx context.Context, q decision.Request, terms responseTerms,
 	accept func(ledger.Basis) bool) error {
 	const op = "broker.revalidate"
 	signing := q.Signing(r.engine)
 	var rejected ledger.Basis
 	for ctx.Err() == nil {
-		var now grounds.Reading
+		var now decision.Reading
 		var unreadable error // denies, as it does in a first decision
 		if err := r.ledger.Read(ctx, func(v *ledger.View) error {
 			now, unreadable = r.reader.Read(v, q)
 			return nil
 		}); err != nil {
-			return party.LedgerError(op, err)
+			return local.LedgerError(op, err)
 		}
 		now.Facts.Signing = signing
 		if unreadable != nil || now.Basis == rejected || !terms.permittedBy(now) || accept(now.Basis) {
@@ -87,10 +87,10 @@ func (r revalidator) revalidate(ctx context.Context, q grounds.Request, terms re
 		}
 		rejected = now.Basis
 	}
-	return party.LedgerError(op, ctx.Err())
+	return local.LedgerError(op, ctx.Err())
 }
 
-func (t responseTerms) permittedBy(r grounds.Reading) bool {
+func (t responseTerms) permittedBy(r decision.Reading) bool {
 	d := policy.Decide(uncounted(r.Facts))
 	return d.Allow && !shortens(r.Facts.At, d.Obligations.Retain, t.Retain) && t.validIn(r.Licences)
 }
@@ -112,11 +112,11 @@ func withoutQuotas(f policy.Facts) policy.Facts {
 
 // shortens reports whether a retention period is shorter than the one that a response was given.
 func shortens(at time.Time, period, given string) bool {
-	return party.AddPeriod(at, period).Before(party.AddPeriod(at, given))
+	return local.AddPeriod(at, period).Before(local.AddPeriod(at, given))
 }
 
 // validIn reports whether every licence in the response is valid.
-func (t responseTerms) validIn(list grounds.Standings) bool {
+func (t responseTerms) validIn(list decision.StatusList) bool {
 	lapsed := func(id [16]byte) bool { return list.Of(id) != exchange.LicenceValid }
 	return !lapsed(t.Material) && !slices.ContainsFunc(t.Licences, lapsed)
 }
@@ -125,7 +125,7 @@ func (t responseTerms) validIn(list grounds.Standings) bool {
 // without terms.
 func (r revalidator) unaffected(holder exchange.Dept, t *responseTerms) func(*ledger.View) bool {
 	return func(v *ledger.View) bool {
-		list, err := r.reader.Standings(v, holder)
+		list, err := r.reader.StatusList(v, holder)
 		changed := func(id [16]byte) bool { return list.Of(id) != exchange.LicenceSuspended }
 		return err == nil && t != nil && t.validIn(list) && !slices.ContainsFunc(t.Suspended, changed)
 	}

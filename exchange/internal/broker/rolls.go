@@ -8,9 +8,9 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/lifecycle"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
@@ -34,16 +34,16 @@ func (r Rolls) Answered(ctx context.Context, system, id string) (exchange.Answer
 	if err != nil {
 		return a, err
 	}
-	_, entry, err := r.b.party.Access(stored.Author, stored.Entry)
+	_, entry, err := r.b.member.Access(stored.Author, stored.Entry)
 	if err != nil {
 		return a, err
 	}
-	q, err := sentRequest(r.b.party, entry)
+	q, err := sentRequest(r.b.member, entry)
 	return a, cmp.Or(err, r.explain(ctx, q, refusal))
 }
 
 // explain gives a refusal the reasons of a new decision. The first fact that has changed need not be the cause.
-func (r Rolls) explain(ctx context.Context, q grounds.Request, refusal error) error {
+func (r Rolls) explain(ctx context.Context, q decision.Request, refusal error) error {
 	e := *exchange.AsError(refusal)
 	e.Hint = "start a new match"
 	in, err := r.b.readInputs(ctx, q)
@@ -62,8 +62,8 @@ func (r Rolls) MaySend(ctx context.Context, system, admission string) error {
 	if err != nil {
 		return err
 	}
-	if err := r.b.party.Ledger.AwaitCheckpoint(ctx, a.Receipt.Index+1); err != nil {
-		return party.LedgerError(opRolls, err)
+	if err := r.b.member.Ledger.AwaitCheckpoint(ctx, a.Receipt.Index+1); err != nil {
+		return local.LedgerError(opRolls, err)
 	}
 	entry, err := ledger.ParseID(a.Receipt.Entry)
 	if err != nil {
@@ -74,19 +74,19 @@ func (r Rolls) MaySend(ctx context.Context, system, admission string) error {
 
 // mayReceive is the holder's gate.
 func (r Rolls) mayReceive(ctx context.Context, admission ledger.ID) error {
-	return r.checkAdmitted(ctx, r.b.party.Self, admission)
+	return r.checkAdmitted(ctx, r.b.member.Self, admission)
 }
 
 // checkAdmitted fails unless an entry has admitted a roll, and the present facts would do so too.
 func (r Rolls) checkAdmitted(ctx context.Context, holder exchange.Dept, admission ledger.ID) error {
-	_, leaf, entry, err := r.b.party.Ledger.Await(ctx, holder, admission)
+	_, leaf, entry, err := r.b.member.Ledger.Await(ctx, holder, admission)
 	if err != nil {
-		return party.LedgerError(opRolls, err)
+		return local.LedgerError(opRolls, err)
 	}
-	if err := r.b.party.RefuseErased(opRolls, holder, admission); err != nil {
+	if err := r.b.member.RefuseErased(opRolls, holder, admission); err != nil {
 		return err
 	}
-	q, err := sentRequest(r.b.party, entry)
+	q, err := sentRequest(r.b.member, entry)
 	if err != nil {
 		return err
 	}
@@ -121,7 +121,7 @@ func (r Rolls) Download(ctx context.Context, system, result string) ([]byte, err
 }
 
 // admissionOf returns the first access of a match for the request of its result, and nil for any other request.
-func (r Rolls) admissionOf(q exchange.Question) (*grounds.Admission, error) {
+func (r Rolls) admissionOf(q exchange.Question) (*decision.Admission, error) {
 	if q.Admission == "" {
 		return nil, nil
 	}
@@ -129,26 +129,26 @@ func (r Rolls) admissionOf(q exchange.Question) (*grounds.Admission, error) {
 	if err != nil {
 		return nil, err
 	}
-	raw, kept, err := r.b.party.Body(q.Holder, id)
+	raw, kept, err := r.b.member.Body(q.Holder, id)
 	if err != nil || !kept {
-		return nil, cmp.Or(err, party.ErasedError(opAsk))
+		return nil, cmp.Or(err, local.ErasedError(opAsk))
 	}
 	body, err := ledger.ReadBody(raw)
-	return &grounds.Admission{Entry: id, Request: body.Request}, err
+	return &decision.Admission{Entry: id, Request: body.Request}, err
 }
 
 // erase deletes the files of an access. The holder keeps a result under its admission, which the request then names.
 func (r Rolls) erase(a lifecycle.Access) error {
 	entry := a.Entry
 	err := r.b.rolls.Erase(entry.Author, entry.ID)
-	if q, _ := party.ReadUnverified(a.Request); q.Admission != nil && entry.Access.Outcome == exchange.Allowed {
+	if q, _ := local.ReadUnverified(a.Request); q.Admission != nil && entry.Access.Outcome == exchange.Allowed {
 		err = errors.Join(err, r.b.rolls.Erase(entry.Author, q.Admission.Entry))
 	}
 	return err
 }
 
 // account returns the counter of a requester's admissions for an item, with the use that q adds at a time.
-func (r Rolls) account(q grounds.Request, at time.Time) (*account, error) {
-	return r.b.account(at.Add(exchange.MatchPeriod), []gm.Digest{r.b.party.Engine.Sum(q.ID[:])}, "matches",
+func (r Rolls) account(q decision.Request, at time.Time) (*account, error) {
+	return r.b.account(at.Add(exchange.MatchPeriod), []gm.Digest{r.b.member.Engine.Sum(q.ID[:])}, "matches",
 		string(q.Requester), string(q.Item))
 }

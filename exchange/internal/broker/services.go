@@ -6,7 +6,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/fair"
 	"xinqiao/exchange/internal/core/lifecycle"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/exchange/internal/privacy/correction"
@@ -22,7 +22,7 @@ import (
 
 // Services are the components of other domains that take part in an exchange. Package assemble builds them.
 type Services struct {
-	Party       *party.Party
+	Member      *local.Member
 	Views       *viewlog.Recorder
 	Licences    *licence.Registry
 	Deliveries  *delivery.Log
@@ -52,7 +52,7 @@ type Hooks struct {
 
 func (b *Broker) hooks() Hooks {
 	return Hooks{
-		Disposal: disposal.Config{Pending: b.tables.disposed, Kept: b.isRetained, Discard: deleter{b}.discardAgain,
+		Disposal: disposal.Config{Pending: b.tables.disposed, Kept: b.isRetained, Discard: deleter{b}.discardRestored,
 			Withdraw: b.expiry.disposed},
 		MayReceiveRoll:  RollsOf(b).mayReceive,
 		EraseRoll:       RollsOf(b).erase,

@@ -6,7 +6,7 @@ import (
 	"errors"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -54,11 +54,11 @@ func (s SignedResponses) Get(ctx context.Context, system, id string) (none Signe
 	if err := checkCertifiable(op, stored.Answer, signed); err != nil {
 		return none, err
 	}
-	_, entry, err := s.b.party.Access(stored.Author, stored.Entry)
+	_, entry, err := s.b.member.Access(stored.Author, stored.Entry)
 	if err != nil {
 		return none, err
 	}
-	detail, gap, err := s.b.party.BodyOf(entry)
+	detail, gap, err := s.b.member.BodyOf(entry)
 	if err != nil || gap != "" { // it was erased a moment ago
 		return none, cmp.Or(err, error(noResponse(op)))
 	}
@@ -89,6 +89,6 @@ func (s SignedResponses) RecordDownload(ctx context.Context, v exchange.Viewing,
 	if err != nil {
 		return 0, nil, err
 	}
-	index, _, _, err = s.b.party.Ledger.Await(ctx, s.b.party.Self, id)
-	return index, record, party.LedgerError("broker.RecordDownload", err)
+	index, _, _, err = s.b.member.Ledger.Await(ctx, s.b.member.Self, id)
+	return index, record, local.LedgerError("broker.RecordDownload", err)
 }

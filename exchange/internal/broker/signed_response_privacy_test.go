@@ -94,10 +94,10 @@ func TestSignedResponseHasNoContentKey(t *testing.T) {
 		a := w.asks(asker, testCase)
 		b := w.sites[asker].broker
 		got := must[SignedResponse](t)(SignedResponsesOf(b).Get(t.Context(), "counter", a.ID))
-		_, entry, err := b.party.Access(holder, sent.Entry)
+		_, entry, err := b.member.Access(holder, sent.Entry)
 		w.ok(err)
 
-		opener := b.party.Openers()[0]
+		opener := b.member.Openers()[0]
 		recorder := &keyRecorder{Unwrapper: opener.Unwrapper}
 		open := func(context, sealed []byte) []byte {
 			return must[[]byte](t)(envelope.Open(gm.Emmansun(), opener.ID, recorder, context, sealed))

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/material"
 	"xinqiao/ledger/store"
 )
@@ -22,8 +22,8 @@ func TestLargestSignedResponse(t *testing.T) {
 					{Field: "spouse_name", Value: large}}})))
 		a := must[exchange.Answer](t)(w.askWith("k", question(w.consent(1))))
 		got := must[SignedResponse](t)(SignedResponsesOf(w.sites[asker].broker).Get(t.Context(), "counter", a.ID))
-		var r grounds.Response
-		must[grounds.Signed](t)(grounds.ReadSigned(got.Signed, &r))
+		var r decision.Response
+		must[decision.Signed](t)(decision.ReadSigned(got.Signed, &r))
 		if got.Answer.Fields[1].Value != large || r.Presentation.Disclosed[1].Value != large {
 			t.Error("the value is not stored whole")
 		}

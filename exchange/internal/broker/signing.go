@@ -6,7 +6,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 )
 
 // attachSignatures puts people's signatures beside their names. One that the holder would
@@ -15,7 +15,7 @@ import (
 //
 // A case has checked the signatures of a batch when it took them. One that has since expired is left out, so that a
 // delayed request still succeeds unless a rule demands signatures.
-func (b *Broker) attachSignatures(r *grounds.Request, list []exchange.Signature, batch *exchange.BatchProof) error {
+func (b *Broker) attachSignatures(r *decision.Request, list []exchange.Signature, batch *exchange.BatchProof) error {
 	r.Batch = batch
 	for i, s := range list {
 		for _, p := range r.People() {
@@ -24,7 +24,7 @@ func (b *Broker) attachSignatures(r *grounds.Request, list []exchange.Signature,
 			}
 			sig, err := gm.ParseSignature(s.Value)
 			p.SignedAt, p.Signature = s.At.Unix(), sig
-			if why := r.Misigned(b.party.Engine, p); why != "" && batch != nil {
+			if why := r.Misigned(b.member.Engine, p); why != "" && batch != nil {
 				p.SignedAt, p.Signature = 0, gm.Signature{}
 			} else if why != "" || err != nil {
 				return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Ask", Pointer: fmt.Sprintf("/signatures/%d", i), Err: err,
@@ -34,7 +34,7 @@ func (b *Broker) attachSignatures(r *grounds.Request, list []exchange.Signature,
 			}
 		}
 	}
-	if !slices.ContainsFunc(r.People(), (*grounds.OperatorProof).Signs) {
+	if !slices.ContainsFunc(r.People(), (*decision.OperatorProof).Signs) {
 		r.Batch = nil
 	}
 	return nil

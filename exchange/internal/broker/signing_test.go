@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -71,7 +71,7 @@ func TestSignedQuestions(t *testing.T) {
 		var got [][]exchange.Operator
 		for _, a := range w.accesses(asker) {
 			for _, dept := range []exchange.Dept{holder, asker} {
-				raw, ok, err := w.sites[dept].broker.party.Body(holder, a.id)
+				raw, ok, err := w.sites[dept].broker.member.Body(holder, a.id)
 				if err != nil || !ok {
 					t.Fatal(ok, err)
 				}
@@ -148,20 +148,20 @@ func TestForgedSignatures(t *testing.T) {
 		honest := w.request(keys.sign(w, question(w.consent(9)), handler, w.now()))
 		own := must[*gm.PrivateKey](t)(gm.GenerateKey(rand.Reader))
 		for name, test := range map[string]struct {
-			forge func(r *grounds.Request)
+			forge func(r *decision.Request)
 			want  []exchange.Code
 		}{
-			"about another person": {func(r *grounds.Request) { r.Subject = stranger() }, []exchange.Code{exchange.DenyUnsigned, exchange.DenyAuthScope}},
-			"in another's name":    {func(r *grounds.Request) { r.Operator.Operator = reviewer }, []exchange.Code{exchange.DenyOperator, exchange.DenyUnsigned, exchange.DenyRequester}},
-			"with a key that the roster does not have": {func(r *grounds.Request) {
+			"about another person": {func(r *decision.Request) { r.Subject = stranger() }, []exchange.Code{exchange.DenyUnsigned, exchange.DenyAuthScope}},
+			"in another's name":    {func(r *decision.Request) { r.Operator.Operator = reviewer }, []exchange.Code{exchange.DenyOperator, exchange.DenyUnsigned, exchange.DenyRequester}},
+			"with a key that the roster does not have": {func(r *decision.Request) {
 				r.Operator.Key = authority.Key(own.Public().Bytes())
 				r.Operator.Signature = must[gm.Signature](t)(w.engine.Sign(own, gm.Preimage(exchange.DomainStatement, r.Statement(&r.Operator))))
 			}, []exchange.Code{exchange.DenyOperator, exchange.DenyRequester}},
-			"without the key": {func(r *grounds.Request) { r.Operator.Key = authority.Key{} }, []exchange.Code{exchange.DenyOperator, exchange.DenyUnsigned, exchange.DenyRequester}},
-			"without its time": {func(r *grounds.Request) { r.Operator.SignedAt = 0 },
+			"without the key": {func(r *decision.Request) { r.Operator.Key = authority.Key{} }, []exchange.Code{exchange.DenyOperator, exchange.DenyUnsigned, exchange.DenyRequester}},
+			"without its time": {func(r *decision.Request) { r.Operator.SignedAt = 0 },
 				[]exchange.Code{exchange.DenyUnsigned}},
-			"a time alone": {func(r *grounds.Request) { r.Operator.Signature = gm.Signature{} }, []exchange.Code{exchange.DenyUnsigned}},
-			"for an operator who signed as supervisor": {func(r *grounds.Request) {
+			"a time alone": {func(r *decision.Request) { r.Operator.Signature = gm.Signature{} }, []exchange.Code{exchange.DenyUnsigned}},
+			"for an operator who signed as supervisor": {func(r *decision.Request) {
 				r.Operator.Signature = must[gm.Signature](t)(w.engine.Sign(keys[boss], gm.Preimage(exchange.DomainStatement, r.Statement(&r.Operator))))
 			}, []exchange.Code{exchange.DenyUnsigned}},
 		} {

@@ -13,7 +13,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/material"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -116,15 +116,15 @@ func TestListFollowsStatusUntilTheCommit(t *testing.T) {
 	})
 }
 
-func (w *world) publishStatusPart(n int, part material.Standings) {
+func (w *world) publishStatusPart(n int, part material.StatusList) {
 	w.publish(holder, ledger.FactChange{Type: ledger.FactEarlierStatus, Key: ledger.CatalogueKey(holder, n),
 		Action: ledger.Set, Content: canon.MustMarshal(part)})
 }
 
-func (w *world) statusList() (list grounds.Standings, err error) {
+func (w *world) statusList() (list decision.StatusList, err error) {
 	s := w.sites[holder]
 	err = s.ledger.Read(w.t.Context(), func(v *ledger.View) (err error) {
-		list, err = s.broker.party.Reader.Standings(v, holder)
+		list, err = s.broker.member.Reader.StatusList(v, holder)
 		return err
 	})
 	return list, err
@@ -135,17 +135,17 @@ func TestMergedStatusList(t *testing.T) {
 	t.Parallel()
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		const ids, parts = 32, 7
-		random, want := rand.New(rand.NewPCG(1, 2)), make(grounds.Standings, parts)
+		random, want := rand.New(rand.NewPCG(1, 2)), make(decision.StatusList, parts)
 		states := []exchange.LicenceState{exchange.LicenceSuspended, exchange.LicenceRevoked, exchange.LicenceReplaced,
 			exchange.LicenceValid}
 		for _, n := range []int{0, 0, 1, 2, 2, 3, 4, 1, 5, 4, 6, 0} {
-			var part material.Standings
+			var part material.StatusList
 			for range 10 {
-				part = part.Say([16]byte{15: byte(random.IntN(ids))}, states[random.IntN(len(states))])
+				part = part.With([16]byte{15: byte(random.IntN(ids))}, states[random.IntN(len(states))])
 			}
 			want[parts-1-n] = part
 			w.publishStatusPart(n, part)
-			got := must[grounds.Standings](t)(w.statusList())
+			got := must[decision.StatusList](t)(w.statusList())
 			for i := range byte(ids) {
 				if id := [16]byte{15: i}; got.Of(id) != want.Of(id) || len(got) > 3 {
 					t.Fatalf("after part %d: %d is %s in %d parts, want %s", n, i, got.Of(id), len(got), want.Of(id))
@@ -156,10 +156,10 @@ func TestMergedStatusList(t *testing.T) {
 		for _, test := range []struct {
 			action ledger.Action
 			want   error
-		}{{ledger.Withdraw, grounds.ErrStandings}, {ledger.Set, material.ErrForm}} {
+		}{{ledger.Withdraw, decision.ErrStatusList}, {ledger.Set, material.ErrForm}} {
 			second.Action = test.action
 			w.publish(holder, second)
-			w.publishStatusPart(parts, material.Standings{})
+			w.publishStatusPart(parts, material.StatusList{})
 			if _, err := w.statusList(); !errors.Is(err, test.want) {
 				t.Errorf("%s: got %v, want %v", test.action, err, test.want)
 			}
@@ -175,17 +175,17 @@ func BenchmarkStatusList(b *testing.B) {
 	shortest := map[string]float64{}
 	for _, parts := range []int{3, 30, 120} {
 		for ; published < parts; published++ {
-			ids := make([][]byte, material.MaxStandings)
+			ids := make([][]byte, material.MaxStatuses)
 			for i := range ids {
 				id := newID()
 				ids[i] = id[:]
 			}
 			slices.SortFunc(ids, bytes.Compare)
-			w.publishStatusPart(published, material.Standings{Revoked: slices.Concat(ids...)})
+			w.publishStatusPart(published, material.StatusList{Revoked: slices.Concat(ids...)})
 		}
-		must[grounds.Standings](b)(w.statusList())
+		must[decision.StatusList](b)(w.statusList())
 		measure := func(name string, work func()) {
-			b.Run(fmt.Sprint(name, "/", parts*material.MaxStandings), func(b *testing.B) {
+			b.Run(fmt.Sprint(name, "/", parts*material.MaxStatuses), func(b *testing.B) {
 				for b.Loop() {
 					work()
 				}

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/material"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/ledger"
 )
@@ -29,7 +29,7 @@ func EntryOfExchange(b *Broker, id string) (index uint64, ok bool, err error) {
 	if err != nil || !ok {
 		return 0, false, err
 	}
-	return b.party.Ledger.Lookup(stored.Author, stored.Entry)
+	return b.member.Ledger.Lookup(stored.Author, stored.Entry)
 }
 
 // answerRecord is exchange.Answer in its stored form.
@@ -59,12 +59,12 @@ func (a answerRecord) certifiable() bool { return a.hasData() || a.Outcome == ex
 
 func (a answerRecord) public(id ledger.ID, r exchange.Receipt) exchange.Answer {
 	out := exchange.Answer{ID: id.String(), Outcome: a.Outcome, Holder: a.Holder, Item: a.Item,
-		AsOf:   party.FromMillis(a.AsOf),
+		AsOf:   local.FromMillis(a.AsOf),
 		Fields: a.Fields, Reasons: a.Reasons, Retain: a.Retain, Receipt: r}
 	if a.IssuedAt != 0 {
 		out.IssuedAt = time.UnixMilli(a.IssuedAt).UTC()
 	}
-	out.Licence, out.Rows = validStanding(a.Licence, r.Index), a.publicRows(r.Index)
+	out.Licence, out.Rows = validStatus(a.Licence, r.Index), a.publicRows(r.Index)
 	out.Manifest = manifestIn(a.Annotations)
 	return out
 }
@@ -79,8 +79,8 @@ func licenceRef(v material.Verified) *licence.Ref {
 	if !v.Licence {
 		return nil
 	}
-	return &licence.Ref{Material: v.MaterialID, ValidFrom: party.ToSeconds(v.ValidFrom),
-		ValidTo: party.ToSeconds(v.ValidTo)}
+	return &licence.Ref{Material: v.MaterialID, ValidFrom: local.ToSeconds(v.ValidFrom),
+		ValidTo: local.ToSeconds(v.ValidTo)}
 }
 
 // licences returns each licence that the answer shows.
@@ -122,15 +122,15 @@ func (a *answerRecord) publicRows(position uint64) []exchange.Row {
 	}
 	rows := make([]exchange.Row, len(a.Rows))
 	for i, row := range a.Rows {
-		rows[i] = exchange.Row{Fields: row.Fields, Licence: validStanding(row.Licence, position)}
+		rows[i] = exchange.Row{Fields: row.Fields, Licence: validStatus(row.Licence, position)}
 	}
 	return rows
 }
 
-func validStanding(l *licence.Ref, position uint64) *exchange.LicenceStanding {
+func validStatus(l *licence.Ref, position uint64) *exchange.LicenceStanding {
 	if l == nil {
 		return nil
 	}
 	return &exchange.LicenceStanding{State: exchange.LicenceValid, Position: position,
-		ValidFrom: party.FromSeconds(l.ValidFrom), ValidTo: party.FromSeconds(l.ValidTo)}
+		ValidFrom: local.FromSeconds(l.ValidFrom), ValidTo: local.FromSeconds(l.ValidTo)}
 }

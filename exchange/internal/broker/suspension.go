@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
@@ -14,7 +14,7 @@ import (
 // access has been suspended since. Like a withdrawal, that is final: lifting the suspension brings no response back.
 //
 // The ledger's gate does not see a suspension, because it follows from reviews and deadlines and replaces no fact.
-func (r revalidator) checkNotSuspended(ctx context.Context, index uint64, q grounds.Request) error {
+func (r revalidator) checkNotSuspended(ctx context.Context, index uint64, q decision.Request) error {
 	if q.Authority == nil {
 		return nil
 	}
@@ -24,11 +24,11 @@ func (r revalidator) checkNotSuspended(ctx context.Context, index uint64, q grou
 	suspended := false
 	err := r.ledger.Read(ctx, func(v *ledger.View) (err error) {
 		now, _ := r.reader.Read(v, q) // without a baseline, every review is overdue
-		suspended, err = grounds.SuspendedSince(v, now.Facts.Baseline, q.Requester, index)
+		suspended, err = decision.SuspendedSince(v, now.Facts.Baseline, q.Requester, index)
 		return err
 	})
 	if err != nil || !suspended {
-		return party.LedgerError("broker.Answered", err)
+		return local.LedgerError("broker.Answered", err)
 	}
 	return withdrawnError(exchange.DenyEmergency, "suspended")
 }

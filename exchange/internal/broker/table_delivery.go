@@ -9,8 +9,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/supply/delivery"
 	"xinqiao/exchange/internal/supply/match"
 	"xinqiao/ledger"
@@ -18,7 +18,7 @@ import (
 
 // takeTable puts a delivered table into the answer, if its manifest matches the request. The caller verifies the
 // signature of the annotation that has the manifest.
-func (a *answerRecord) takeTable(q grounds.Request, r grounds.Response) error {
+func (a *answerRecord) takeTable(q decision.Request, r decision.Response) error {
 	file, ok := exchange.ParsePart(r.Table)
 	if !ok || file.Type != exchange.TableType || !q.Subject.Kind.IsGroup() || len(r.Annotations) != 1 {
 		return errors.New("the table's file is malformed or was not requested")
@@ -32,7 +32,7 @@ func (a *answerRecord) takeTable(q grounds.Request, r grounds.Response) error {
 }
 
 // answersRequest reports whether a table is the requested one. The counts of a match must add up to its roll.
-func answersRequest(m exchange.Manifest, file exchange.Part, q grounds.Request) bool {
+func answersRequest(m exchange.Manifest, file exchange.Part, q decision.Request) bool {
 	if people := q.Subject.RollSize(); people > 0 {
 		const rowSize = 32 // bytes, at most
 		return slices.Equal(m.Columns, match.ResultColumns()) && m.Rows >= 0 && m.Rows <= people &&
@@ -57,7 +57,7 @@ func manifestIn(annotations [][]byte) *exchange.Manifest {
 	}
 	var text string
 	var a exchange.Annotation
-	if _, err := grounds.ReadSigned(annotations[0], &text); err != nil || json.Unmarshal([]byte(text), &a) != nil {
+	if _, err := decision.ReadSigned(annotations[0], &text); err != nil || json.Unmarshal([]byte(text), &a) != nil {
 		return nil
 	}
 	return a.Manifest
@@ -70,11 +70,11 @@ func (c *Copy) acceptTable(ctx context.Context) error {
 		return nil
 	}
 	var item exchange.CatalogueItem
-	if err := c.b.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		item, _ = c.b.party.Reader.Holdings(v, c.answer.Author).Item(c.answer.Answer.Item)
+	if err := c.b.member.Ledger.Read(ctx, func(v *ledger.View) error {
+		item, _ = c.b.member.Reader.Holdings(v, c.answer.Author).Item(c.answer.Answer.Item)
 		return nil
 	}); err != nil {
-		return party.LedgerError("broker.Copy", err)
+		return local.LedgerError("broker.Copy", err)
 	}
 	spec := tableSpec(item)
 	if spec == nil {
@@ -93,7 +93,7 @@ func (c *Copy) verifiedPiece(ctx context.Context, n int) ([]byte, error) {
 		return nil, err
 	}
 	want := c.hashes[n*gm.HashSize : (n+1)*gm.HashSize]
-	if len(piece) != c.file.Length(n) || !equalSum(c.b.party.Engine.Sum(piece), want) {
+	if len(piece) != c.file.Length(n) || !equalSum(c.b.member.Engine.Sum(piece), want) {
 		return nil, invalidReply(exchange.CodeMaterial, "a chunk of the attachment differs from what the issuer signed",
 			nil)
 	}

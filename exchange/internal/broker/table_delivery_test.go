@@ -9,8 +9,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/profile"
 )
@@ -23,9 +23,9 @@ func TestHolderDeniesAnotherArea(t *testing.T) {
 		form := exchange.DutyForm{Covered: w.form(5).Covered,
 			Statutes: []exchange.Statute{{Act: "housing act", Article: "Art. 7", Duty: "flow-back"}}}
 		form.Subject = area
-		law := must[profile.Profile](t)(site.broker.party.Law(t.Context()))
+		law := must[profile.Profile](t)(site.broker.member.Law(t.Context()))
 		duty := must[authority.Record](t)(authority.FromDuty(authority.ID{1}, asker, form, law,
-			site.broker.party.Clock()))
+			site.broker.member.Clock()))
 		q := w.request(question(site.forgeBasis(duty)))
 		q.Subject = area
 		out := must[[]byte](t)(w.sites[holder].broker.Answer(t.Context(), asker, w.signed(site.member, q)))
@@ -39,15 +39,15 @@ func TestHolderDeniesAnotherArea(t *testing.T) {
 
 func TestRequesterComparesTheManifest(t *testing.T) {
 	t.Parallel()
-	q := grounds.Request{Subject: exchange.Subject{Kind: exchange.Area, ID: "990100"},
+	q := decision.Request{Subject: exchange.Subject{Kind: exchange.Area, ID: "990100"},
 		Views: []exchange.View{{Field: "division", Mode: exchange.Value}}}
 	hash := strings.Repeat("ab", 32)
 	file := exchange.Part{Hash: hash, Pieces: hash, Size: 1, Type: exchange.TableType}
 	keys := must[*keyring.Keyring](t)(keyring.Generate(gm.Emmansun()))
 	take := func(m *exchange.Manifest) error {
 		text := must[[]byte](t)(json.Marshal(exchange.Annotation{Manifest: m}))
-		signed := must[[]byte](t)(party.Sign(keys, domainAnnotation, string(text)))
-		return new(answerRecord).takeTable(q, grounds.Response{Table: file.String(), Annotations: [][]byte{signed}})
+		signed := must[[]byte](t)(local.Sign(keys, domainAnnotation, string(text)))
+		return new(answerRecord).takeTable(q, decision.Response{Table: file.String(), Annotations: [][]byte{signed}})
 	}
 	columns := []exchange.Field{"division"}
 	if err := take(&exchange.Manifest{Area: "990100", Columns: columns}); err != nil {

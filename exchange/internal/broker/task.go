@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/event"
-	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/lifecycle"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/core/tracing"
 	"xinqiao/ledger"
@@ -70,7 +70,7 @@ func taskLock(id ledger.ID) string { return "task\x00" + string(id[:]) }
 
 // taskID is the same for the same system and key, whatever failed in between.
 func (b *Broker) taskID(system, key string) (ledger.ID, error) {
-	tag, err := b.party.Keys.LocalTag("task", []byte(system+"\x00"+key))
+	tag, err := b.member.Keys.LocalTag("task", []byte(system+"\x00"+key))
 	return ledger.ID(tag[:len(ledger.ID{})]), err
 }
 
@@ -110,24 +110,25 @@ func (b *Broker) AskLater(ctx context.Context, system, key string, q exchange.Qu
 	}
 	t.System, t.Key = system, key
 	a, err := b.Ask(ctx, system, t.key(), q)
-	if t.Waits = awaitsWord(a, err); !t.Waits && !party.IsTransient(err) || !b.queues.tasks.Admit(system, maxTasks) {
+	if t.Waits = awaitsConfirmation(a, err); !t.Waits && !local.IsTransient(err) || !b.queues.tasks.Admit(system,
+		maxTasks) {
 		return a, err // a system at its limit gets the result of this attempt, as from Ask
 	}
 	if err := t.deniedIn(a); err != nil {
 		return a, err
 	}
-	now := b.party.Clock()
+	now := b.member.Clock()
 	t.Pause, t.Until = firstPause.Milliseconds(), now.Add(taskLife).UnixMilli()
 	if t.Question, err = json.Marshal(q); err != nil {
 		return exchange.Answer{}, err
 	}
-	b.party.Log.Info("request queued for asynchronous processing", "system", system, "exchange", id.String(),
+	b.member.Log.Info("request queued for asynchronous processing", "system", system, "exchange", id.String(),
 		"holder", string(q.Holder), tracing.From(ctx).Attr())
 	return exchange.Answer{ID: id.String(), Holder: q.Holder, Item: q.Item}, b.keepTask(id, t)
 }
 
-// awaitsWord reports a denial that lacks nothing but the person's own word.
-func awaitsWord(a exchange.Answer, err error) bool {
+// awaitsConfirmation reports a denial that lacks nothing but the person's own word.
+func awaitsConfirmation(a exchange.Answer, err error) bool {
 	return err == nil && a.Outcome == exchange.Refused && slices.Equal(policy.Codes(a.Reasons), []exchange.Code{exchange.DenyUnconfirmed})
 }
 
@@ -179,11 +180,11 @@ func (b *Broker) keepTask(id ledger.ID, t task) error {
 		}
 		completed := event.Draft{Type: exchange.EventExchangeCompleted, Ref: id.String(),
 			Audience: event.Asker(t.System)}
-		expires := records.Timer{At: b.party.Clock().Add(party.KeyLife), Key: id[:]}
-		return b.party.Journal.Commit([]event.Draft{completed}, ended, b.queues.tasks.Done(id[:]),
+		expires := records.Timer{At: b.member.Clock().Add(local.KeyLife), Key: id[:]}
+		return b.member.Journal.Commit([]event.Draft{completed}, ended, b.queues.tasks.Done(id[:]),
 			b.expiry.tasks.Set(expires))
 	}
-	next := records.Stamp{At: b.party.Clock().Add(time.Duration(t.Pause) * time.Millisecond), Label: t.System}
+	next := records.Stamp{At: b.member.Clock().Add(time.Duration(t.Pause) * time.Millisecond), Label: t.System}
 	return b.tables.tasks.Put(id[:], t, b.queues.tasks.Enqueue(id[:], next))
 }
 
@@ -231,9 +232,9 @@ func (b *Broker) Cancel(ctx context.Context, system, id string) error {
 	if cancelled, err := b.cancel(eid); err != nil || !cancelled {
 		return err
 	}
-	b.party.Log.Info("request cancelled", "system", system, "exchange", id)
-	if err := b.party.Mark(ctx, lifecycle.Mark{Topic: cancelTopic, ID: eid}); err != nil { // it needs no quorum
-		b.party.Log.Warn("failed to mark a cancellation on the ledger; repeat it after a restore", "exchange", id,
+	b.member.Log.Info("request cancelled", "system", system, "exchange", id)
+	if err := b.member.Mark(ctx, lifecycle.Mark{Topic: cancelTopic, ID: eid}); err != nil { // it needs no quorum
+		b.member.Log.Warn("failed to mark a cancellation on the ledger; repeat it after a restore", "exchange", id,
 			"err", err)
 	}
 	return nil
@@ -263,7 +264,7 @@ func (b *Broker) repeatCancellations(_ context.Context, restore lifecycle.Restor
 			return err
 		}
 		if !known { // it is newer than the backup, and a retry must not queue it again
-			expires := records.Timer{At: b.party.Clock().Add(party.KeyLife), Key: m.ID[:]}
+			expires := records.Timer{At: b.member.Clock().Add(local.KeyLife), Key: m.ID[:]}
 			return b.tables.tasks.Put(m.ID[:], task{}.cancelled(), b.expiry.tasks.Set(expires))
 		}
 		_, err = b.cancel(m.ID)
@@ -273,22 +274,22 @@ func (b *Broker) repeatCancellations(_ context.Context, restore lifecycle.Restor
 
 // TaskLoop asks what systems have left to this node, until ctx ends.
 func (b *Broker) TaskLoop(ctx context.Context) {
-	b.queues.tasks.Every(ctx, b.party.Log, askEvery, "failed to retry asynchronous requests", b.askDue)
+	b.queues.tasks.Every(ctx, b.member.Log, askEvery, "failed to retry asynchronous requests", b.askDue)
 }
 
 func (b *Broker) askDue(ctx context.Context) error {
 	return b.queues.tasks.RunOnce(ctx, func(ctx context.Context, job stampedJob) error {
 		id := ledger.ID(job.Key)
-		err := b.askAgain(ctx, id)
+		err := b.retryTask(ctx, id)
 		if err != nil && ctx.Err() == nil {
-			b.party.Log.Warn("failed to send an asynchronous request", "exchange", id.String(), "err", err)
+			b.member.Log.Warn("failed to send an asynchronous request", "exchange", id.String(), "err", err)
 		}
 		return err
 	})
 }
 
-// askAgain makes one attempt at a task.
-func (b *Broker) askAgain(ctx context.Context, id ledger.ID) error {
+// retryTask makes one attempt at a task.
+func (b *Broker) retryTask(ctx context.Context, id ledger.ID) error {
 	defer b.db.Lock(taskLock(id))()
 	var q exchange.Question
 	t, known, err := b.tables.tasks.Get(id[:])
@@ -299,7 +300,7 @@ func (b *Broker) askAgain(ctx context.Context, id ledger.ID) error {
 		return err
 	}
 	if !t.Denied.IsZero() { // erased before the question was kept, perhaps
-		if _, gone, err := b.party.Ledger.Erased(q.Holder, t.Denied); err != nil {
+		if _, gone, err := b.member.Ledger.Erased(q.Holder, t.Denied); err != nil {
 			return err
 		} else if gone {
 			return b.keepTask(id, t.erased())
@@ -321,8 +322,8 @@ func (b *Broker) askAgain(ctx context.Context, id ledger.ID) error {
 	}
 	if t.Waits {
 		heard := ""
-		if err := b.party.Ledger.Read(ctx, func(v *ledger.View) error {
-			heard = grounds.Heard(v, q.Authority)
+		if err := b.member.Ledger.Read(ctx, func(v *ledger.View) error {
+			heard = decision.Confirmation(v, q.Authority)
 			return nil
 		}); err != nil {
 			return err
@@ -330,23 +331,23 @@ func (b *Broker) askAgain(ctx context.Context, id ledger.ID) error {
 		if heard != "" { // kept before it is asked, so that a stop in between asks nothing twice
 			t.Waits, t.Round, t.Pause = false, t.Round+1, 0
 		}
-		if heard != "" || b.party.Clock().UnixMilli() < t.Until {
+		if heard != "" || b.member.Clock().UnixMilli() < t.Until {
 			return b.keepTask(id, t)
 		}
 	}
 	trace := tracing.New() // the caller's trace id is not stored
 	a, err := b.Ask(tracing.With(ctx, trace), t.System, t.key(), q)
-	b.party.Log.Info("asynchronous request retried", "system", t.System, "exchange", id.String(), "code", codeOf(err),
+	b.member.Log.Info("asynchronous request retried", "system", t.System, "exchange", id.String(), "code", codeOf(err),
 		trace.Attr())
-	t.Waits = awaitsWord(a, err)
+	t.Waits = awaitsConfirmation(a, err)
 	if err := t.deniedIn(a); err != nil {
 		return err
 	}
 	switch {
-	case b.party.Clock().UnixMilli() >= t.Until && (t.Waits || party.IsTransient(err)):
+	case b.member.Clock().UnixMilli() >= t.Until && (t.Waits || local.IsTransient(err)):
 		t.Question, t.Failed = nil, &failed{exchange.Expired, exchange.CodeExpired,
 			"no response arrived within seven days"}
-	case t.Waits || party.IsTransient(err):
+	case t.Waits || local.IsTransient(err):
 		t.Pause = jobs.Backoff(time.Duration(t.Pause)*time.Millisecond, firstPause, longPause).Milliseconds()
 	case err != nil:
 		e := exchange.AsError(err)

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 )
 
 // askLater has a system leave a question to its node, and returns the id under which it asks for
@@ -103,7 +103,7 @@ func TestAskLaterInTurn(t *testing.T) {
 		q = question(w.consent(5))
 		for b.queues.tasks.Admit("township", maxTasks) { // use up its limit
 		}
-		if _, err := leave("township", "one more"); !party.IsTransient(err) {
+		if _, err := leave("township", "one more"); !local.IsTransient(err) {
 			t.Errorf("one more than it may: %v", err)
 		}
 		must[exchange.Answer](t)(leave("counter", "two"))

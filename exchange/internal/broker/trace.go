@@ -6,7 +6,7 @@ import (
 	"log/slog"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/tracing"
 )
 
@@ -19,7 +19,7 @@ func (x *outgoing) call(ctx context.Context) ([]byte, error) {
 	ctx = tracing.With(ctx, tracing.New())
 	x.noteID(ctx)
 	reply, err := x.cfg.Peer.Ask(ctx, x.question.Holder, x.sent.Request)
-	x.party.Log.Info("exchange request sent", "holder", string(x.question.Holder), "code", codeOf(err),
+	x.member.Log.Info("exchange request sent", "holder", string(x.question.Holder), "code", codeOf(err),
 		tracing.From(ctx).Attr())
 	return reply, err
 }
@@ -41,7 +41,7 @@ func (x *incoming) follow(ctx context.Context) context.Context {
 }
 
 // loggedID returns a request's id for the holder's log. The requester chose it, so it could contain the subject.
-func loggedID(req grounds.Request) string {
+func loggedID(req decision.Request) string {
 	id := req.ID.String()
 	if req.ID.IsZero() || tracing.Reveals(id, req.Subject) {
 		return ""
@@ -63,7 +63,7 @@ func (x *incoming) logAnswer(ctx context.Context, err error) {
 	if err == nil && x.released != nil {
 		result = slog.String("outcome", x.released.entry.Access.Outcome.String())
 	}
-	x.party.Log.LogAttrs(ctx, level, "exchange request handled", slog.String("requester", string(x.from)), result,
+	x.member.Log.LogAttrs(ctx, level, "exchange request handled", slog.String("requester", string(x.from)), result,
 		x.trace.Attr())
 }
 

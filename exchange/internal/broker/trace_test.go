@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/tracing"
 )
 
@@ -24,7 +24,7 @@ func TestUnreachableHolderLeavesTheExchangeID(t *testing.T) {
 		}
 		trace := tracing.New()
 		_, err := w.sites[asker].broker.Ask(tracing.With(t.Context(), trace), "counter", "key", q)
-		id := must[grounds.Request](t)(party.ReadUnverified(sent)).ID.String()
+		id := must[decision.Request](t)(local.ReadUnverified(sent)).ID.String()
 		if err == nil || trace.Exchange() != id {
 			t.Errorf("the trace has exchange %q, want %s: %v", trace.Exchange(), id, err)
 		}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -44,11 +44,11 @@ func (w *world) body(dept exchange.Dept) ledger.Body {
 	w.t.Helper()
 	list := w.accesses(dept)
 	id := list[len(list)-1].id
-	sealed, ok, err := w.sites[dept].broker.party.SealedBody(holder, id)
+	sealed, ok, err := w.sites[dept].broker.member.SealedBody(holder, id)
 	if err != nil || !ok {
 		w.t.Fatal(ok, err)
 	}
-	d, _, _, err := w.sites[dept].broker.party.UnsealBody(id, sealed)
+	d, _, _, err := w.sites[dept].broker.member.UnsealBody(id, sealed)
 	w.ok(err)
 	return d
 }
@@ -137,20 +137,24 @@ func TestForgedUnits(t *testing.T) {
 		w.withUnits()
 		b := w.sites[asker].broker
 		for name, test := range map[string]struct {
-			change func(*grounds.Request)
+			change func(*decision.Request)
 			code   exchange.Code
 		}{
-			"moved to another unit": {func(r *grounds.Request) { r.Operator.Unit = village },
+			"moved to another unit": {func(r *decision.Request) { r.Operator.Unit = village },
 				exchange.DenyOperator},
-			"taken out of all units":       {func(r *grounds.Request) { r.Operator.Unit = "" }, exchange.DenyOperator},
-			"a name that is none":          {func(r *grounds.Request) { r.Operator.Unit = "a\nb" }, exchange.CodeField},
-			"approved in another unit":     {func(r *grounds.Request) { p := b.party.OperatorProof(farBoss, true); r.Supervisor = &p }, exchange.DenySupervisor},
-			"approved by who was moved":    {func(r *grounds.Request) { p := b.party.OperatorProof(farBoss, true); p.Unit = town; r.Supervisor = &p }, exchange.DenySupervisor},
-			"approved in the unit":         {func(r *grounds.Request) { p := b.party.OperatorProof(townBoss, true); r.Supervisor = &p }, ""},
-			"approved in the bureau above": {func(r *grounds.Request) { p := b.party.OperatorProof(boss, true); r.Supervisor = &p }, ""},
+			"taken out of all units":   {func(r *decision.Request) { r.Operator.Unit = "" }, exchange.DenyOperator},
+			"a name that is none":      {func(r *decision.Request) { r.Operator.Unit = "a\nb" }, exchange.CodeField},
+			"approved in another unit": {func(r *decision.Request) { p := b.member.OperatorProof(farBoss, true); r.Supervisor = &p }, exchange.DenySupervisor},
+			"approved by who was moved": {func(r *decision.Request) {
+				p := b.member.OperatorProof(farBoss, true)
+				p.Unit = town
+				r.Supervisor = &p
+			}, exchange.DenySupervisor},
+			"approved in the unit":         {func(r *decision.Request) { p := b.member.OperatorProof(townBoss, true); r.Supervisor = &p }, ""},
+			"approved in the bureau above": {func(r *decision.Request) { p := b.member.OperatorProof(boss, true); r.Supervisor = &p }, ""},
 		} {
 			r := w.request(question(w.consent(5)))
-			r.Operator = b.party.OperatorProof(townsman, false)
+			r.Operator = b.member.OperatorProof(townsman, false)
 			test.change(&r)
 			out := must[[]byte](t)(w.sites[holder].broker.Answer(t.Context(), asker, w.signed(w.members[asker], r)))
 			if test.code == "" {

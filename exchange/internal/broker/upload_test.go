@@ -120,7 +120,7 @@ func TestResumedUploadStays(t *testing.T) {
 			must[exchange.Upload](t)(s.broker.licences.Upload(t.Context(), "register", exchange.FileForm{Subject: wife(), Item: marriage, Hash: file.Hash, Size: i + 1}))
 		}
 		w.advance(unusedFor)
-		until := uint64(s.broker.party.Clock().Add(unusedFor).UnixMilli())
+		until := uint64(s.broker.member.Clock().Add(unusedFor).UnixMilli())
 		s.store.setFault(func(kind string) (fails, done bool) {
 			for id, raw := range s.store.rows[store.KindUpload] { // a piece of each has come
 				s.store.rows[store.KindUpload][id] = append(binary.BigEndian.AppendUint64(nil, until), raw[8:]...)

@@ -6,8 +6,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/supply/watch"
 	"xinqiao/ledger"
@@ -15,31 +15,31 @@ import (
 )
 
 // Watches returns the steps of an exchange as package watch needs them for standing requests.
-func (b *Broker) Watches() watch.Exchange { return standing{b} }
+func (b *Broker) Watches() watch.Exchange { return watchExchange{b} }
 
-type standing struct{ b *Broker }
+type watchExchange struct{ b *Broker }
 
-func (s standing) Sign(ctx context.Context, id ledger.ID, q exchange.Question) ([]byte, error) {
+func (s watchExchange) Sign(ctx context.Context, id ledger.ID, q exchange.Question) ([]byte, error) {
 	ordinary, err := s.b.newRequest(ctx, q, gm.Digest{})
 	if err != nil {
 		return nil, err
 	}
-	r, err := party.ReadUnverified(ordinary.Request)
+	r, err := local.ReadUnverified(ordinary.Request)
 	if err != nil {
 		return nil, err
 	}
-	cert, key, err := s.b.party.Signer("broker.Watch")
+	cert, key, err := s.b.member.Signer("broker.Watch")
 	if err != nil {
 		return nil, err
 	}
 	r.ID, r.Watch, r.RequesterCert = id, true, cert
-	return party.Sign(key, grounds.DomainRequest, r)
+	return local.Sign(key, decision.DomainRequest, r)
 }
 
 // errWatchPermitted is the cause of Answer's error for a watch that the rules permit.
 var errWatchPermitted = errors.New("the watch is permitted")
 
-func (s standing) Admit(ctx context.Context, from exchange.Dept, msg []byte) (denial []byte, err error) {
+func (s watchExchange) Admit(ctx context.Context, from exchange.Dept, msg []byte) (denial []byte, err error) {
 	if denial, err = s.b.Answer(ctx, from, msg); errors.Is(err, errWatchPermitted) {
 		return nil, nil
 	}
@@ -50,20 +50,20 @@ func changeKey(requester exchange.Dept, change ledger.ID) []byte {
 	return outboxKey(requester, change, gm.Digest{}, false)
 }
 
-func (s standing) Done(requester exchange.Dept, change ledger.ID) records.Change {
+func (s watchExchange) Done(requester exchange.Dept, change ledger.ID) records.Change {
 	return s.b.tables.outbox.Unset(changeKey(requester, change))
 }
 
 // incoming returns a watch's request as the request for one change, which counts against the rule's limits by itself.
-func (s standing) incoming(msg []byte, change ledger.ID) (*incoming, error) {
-	req, err := party.ReadUnverified(msg)
+func (s watchExchange) incoming(msg []byte, change ledger.ID) (*incoming, error) {
+	req, err := local.ReadUnverified(msg)
 	req.ID = change
 	x := newIncoming(s.b, req.Requester, msg)
 	x.req = req
 	return x, err
 }
 
-func (s standing) Recorded(ctx context.Context, msg []byte, change ledger.ID) ([]byte, error) {
+func (s watchExchange) Recorded(ctx context.Context, msg []byte, change ledger.ID) ([]byte, error) {
 	x, err := s.incoming(msg, change)
 	if err != nil {
 		return nil, err
@@ -72,10 +72,10 @@ func (s standing) Recorded(ctx context.Context, msg []byte, change ledger.ID) ([
 	if err != nil || !known {
 		return nil, err
 	}
-	if err := x.party.CatchUp(ctx); err != nil {
+	if err := x.member.CatchUp(ctx); err != nil {
 		return nil, err
 	}
-	if _, committed, err := x.party.EntryStatus(p.entry.ID); err != nil || !committed {
+	if _, committed, err := x.member.EntryStatus(p.entry.ID); err != nil || !committed {
 		return nil, err
 	}
 	out, err := x.recordAndRelease(ctx, p)
@@ -85,13 +85,13 @@ func (s standing) Recorded(ctx context.Context, msg []byte, change ledger.ID) ([
 	return out, err
 }
 
-func (s standing) Release(ctx context.Context, msg []byte, change ledger.ID) ([]byte, error) {
+func (s watchExchange) Release(ctx context.Context, msg []byte, change ledger.ID) ([]byte, error) {
 	x, err := s.incoming(msg, change)
 	if err != nil {
 		return nil, err
 	}
 	// Even a stale entry would show the requester that the record has changed, so the decision must not lag.
-	if err := x.party.CatchUp(ctx); err != nil {
+	if err := x.member.CatchUp(ctx); err != nil {
 		return nil, err
 	}
 	return retryIfStale(func() ([]byte, error) {
@@ -109,15 +109,15 @@ func (s standing) Release(ctx context.Context, msg []byte, change ledger.ID) ([]
 
 // decideChange evaluates a watch by the current facts. A denial is an error and gets no entry, because the entry would
 // disclose the change.
-func (x *incoming) decideChange(ctx context.Context) (decision, error) {
-	d := decision{at: x.party.Clock()}
+func (x *incoming) decideChange(ctx context.Context) (evaluation, error) {
+	d := evaluation{at: x.member.Clock()}
 	denied := &exchange.Error{Kind: exchange.Denied, Code: exchange.DenyMember, Op: "broker.Watch",
 		Msg: "the change may not be reported now"}
-	requester, err := x.party.Member(ctx, x.from)
+	requester, err := x.member.Member(ctx, x.from)
 	if err != nil {
 		return d, err
 	}
-	if _, err := x.party.VerifyMessage(requester, x.from, grounds.DomainRequest, x.msg, &grounds.Request{},
+	if _, err := x.member.VerifyMessage(requester, x.from, decision.DomainRequest, x.msg, &decision.Request{},
 		d.at); err != nil {
 		return d, denied
 	}
@@ -128,11 +128,11 @@ func (x *incoming) decideChange(ctx context.Context) (decision, error) {
 		denied.Code, denied.Reasons = d.Reasons[0].Code, d.Reasons
 		return d, denied
 	}
-	d.recipient, err = x.party.Recipient(x.from, d.inputs.EncCert)
+	d.recipient, err = x.member.Recipient(x.from, d.inputs.EncCert)
 	return d, err
 }
 
-func (s standing) Receive(ctx context.Context, holder exchange.Dept, digest gm.Digest, out []byte) (
+func (s watchExchange) Receive(ctx context.Context, holder exchange.Dept, digest gm.Digest, out []byte) (
 	got watch.Received, err error) {
 	b, r := s.b, &recordedReply{digest: digest}
 	if r.reply, err = decodeReply(out); err != nil {
@@ -140,33 +140,33 @@ func (s standing) Receive(ctx context.Context, holder exchange.Dept, digest gm.D
 	}
 	within, cancel := context.WithTimeout(ctx, b.cfg.AnswerWithin)
 	defer cancel()
-	if _, r.leaf, r.entry, err = b.party.Ledger.Await(within, holder, r.reply.Entry); err != nil {
-		return got, party.LedgerError("broker.Watch", err)
+	if _, r.leaf, r.entry, err = b.member.Ledger.Await(within, holder, r.reply.Entry); err != nil {
+		return got, local.LedgerError("broker.Watch", err)
 	}
 	entry := r.entry
-	detail, _, _, err := b.party.UnsealBody(entry.ID, r.reply.Body)
+	detail, _, _, err := b.member.UnsealBody(entry.ID, r.reply.Body)
 	if exchange.Is(err, exchange.Unavailable) {
 		return got, err
 	}
-	if err != nil || grounds.Digest(b.party.Engine, detail.Request) != digest {
+	if err != nil || decision.Digest(b.member.Engine, detail.Request) != digest {
 		return got, invalidReply(exchange.CodeBinding, "the entry's detail is not of this watch", err)
 	}
-	if r.req, err = party.ReadUnverified(detail.Request); err == nil {
-		err = r.checkEntry(b.party)
+	if r.req, err = local.ReadUnverified(detail.Request); err == nil {
+		err = r.checkEntry(b.member)
 	}
 	if err == nil {
-		err = r.checkDetail(b.party, detail.Request)
+		err = r.checkDetail(b.member, detail.Request)
 	}
 	if err == nil {
-		err = b.party.RefuseErased("broker.Watch", holder, entry.ID)
+		err = b.member.RefuseErased("broker.Watch", holder, entry.ID)
 	}
 	if err == nil {
-		got.Receipt, _, err = b.party.Receipt(ctx, holder, entry.ID)
+		got.Receipt, _, err = b.member.Receipt(ctx, holder, entry.ID)
 	}
 	if err != nil {
 		return got, err
 	}
-	got.Changes = []records.Change{r.keepDetail(b.party)}
+	got.Changes = []records.Change{r.keepDetail(b.member)}
 	got.Stored = func() { b.indexDetail(holder, entry.ID, detail, "") }
 	if got.Denied, got.Reasons = entry.Access.Outcome == exchange.Refused, detail.Reasons; got.Denied {
 		return got, nil
@@ -185,12 +185,12 @@ func (s standing) Receive(ctx context.Context, holder exchange.Dept, digest gm.D
 }
 
 // open verifies the holder's signed statement that the record has changed, and returns its retention period.
-func (s standing) open(ctx context.Context, r *recordedReply) (string, error) {
-	holder, err := s.b.party.Member(ctx, r.entry.Author)
+func (s watchExchange) open(ctx context.Context, r *recordedReply) (string, error) {
+	holder, err := s.b.member.Member(ctx, r.entry.Author)
 	if err != nil {
-		return "", party.LedgerError("broker.Watch", err)
+		return "", local.LedgerError("broker.Watch", err)
 	}
-	resp, err := r.decrypt(s.b.party, holder)
+	resp, err := r.decrypt(s.b.member, holder)
 	if err != nil || resp.Request != r.digest || resp.Entry != r.entry.ID || resp.Outcome != exchange.Allowed ||
 		r.entry.Access.Outcome != exchange.Allowed || resp.Presentation != nil {
 		return "", invalidReply(exchange.CodeBinding, "the response is not the holder's report of a change", err)
@@ -198,13 +198,13 @@ func (s standing) open(ctx context.Context, r *recordedReply) (string, error) {
 	return resp.Retain, nil
 }
 
-func (s standing) Obstacles(ctx context.Context, msg []byte) (reasons []exchange.Reason, err error) {
-	q, err := party.ReadUnverified(msg)
+func (s watchExchange) Obstacles(ctx context.Context, msg []byte) (reasons []exchange.Reason, err error) {
+	q, err := local.ReadUnverified(msg)
 	if err != nil {
 		return nil, err
 	}
-	err = s.b.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		r, unreadable := s.b.party.Reader.Read(v, q)
+	err = s.b.member.Ledger.Read(ctx, func(v *ledger.View) error {
+		r, unreadable := s.b.member.Reader.Read(v, q)
 		if unreadable != nil {
 			reasons = []exchange.Reason{{Code: exchange.DenyUndetermined}}
 			return nil
@@ -214,5 +214,5 @@ func (s standing) Obstacles(ctx context.Context, msg []byte) (reasons []exchange
 		reasons = policy.Decide(f).Reasons
 		return nil
 	})
-	return reasons, party.LedgerError("broker.Watch", err)
+	return reasons, local.LedgerError("broker.Watch", err)
 }

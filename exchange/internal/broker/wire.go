@@ -3,13 +3,13 @@ package broker
 import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/ledger"
 )
 
 // Domains of what the parties sign to each other.
 const (
-	domainResponse   = grounds.DomainResponse
+	domainResponse   = decision.DomainResponse
 	domainAnnotation = "xinqiao/annotation/v1"
 	domainPiece      = "xinqiao/piece/v1"
 )
@@ -29,7 +29,7 @@ func sealContext(request gm.Digest, entry ledger.ID) []byte {
 }
 
 // fitsRequest reports whether exactly a roll or a relationship is admitted, and a match gets its result, unless denied.
-func fitsRequest(r grounds.Response, q grounds.Request) bool {
+func fitsRequest(r decision.Response, q decision.Request) bool {
 	admits := q.IsAdmission() || q.OwnRequest().AsksRelationship()
 	return r.Outcome == exchange.Refused || r.Admitted == admits && (q.Admission == nil || r.Table != "")
 }

@@ -8,7 +8,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/envelope"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/exchange/internal/privacy/consent"
@@ -24,19 +24,19 @@ import (
 
 // siteConfig is what a test can change when it restarts a node.
 type siteConfig struct {
-	party.Config
-	Broker    Config
-	Contact   string
-	Notices   []notice.ConsentNotice
-	CallBacks uint8
-	Send      func(ctx context.Context, holder exchange.Dept, message []byte) ([]byte, error) // disposals
+	local.Config
+	Broker          Config
+	Contact         string
+	Notices         []notice.ConsentNotice
+	FollowUpPercent uint8
+	Send            func(ctx context.Context, holder exchange.Dept, message []byte) ([]byte, error) // disposals
 }
 
 // restart puts a new Broker over the same ledger and store.
 func (s *site) restart() {
 	c := s.w.cast
 	s.config = siteConfig{
-		Config: party.Config{Self: s.dept, Population: exchange.Synthetic, Engine: c.engine, Ledger: s.ledger,
+		Config: local.Config{Self: s.dept, Population: exchange.Synthetic, Engine: c.engine, Ledger: s.ledger,
 			Keys: s.keys, Signers: s.signers, Openers: s.openers,
 			Authority:   envelope.Recipient{ID: c.engine.Sum(c.authority.enc), Key: c.authority.keys.EncPublic()},
 			SigningCert: c.identify(cert.Signing), SealingCert: c.identify(cert.Encryption),
@@ -58,23 +58,23 @@ func (s *site) restart() {
 func (s *site) reconfigure(change func(*siteConfig)) *Broker {
 	change(&s.config)
 	s.config.DB = records.NewDB(s.store, s.config.Keys)
-	s.config.Broker.Party = party.New(s.config.Config)
+	s.config.Broker.Member = local.New(s.config.Config)
 	s.broker = New(s.config.Broker, s.connect)
 	return s.broker
 }
 
 // connect builds the services as package assemble does, which these tests cannot import.
 func (s *site) connect(hooks Hooks) Services {
-	cfg, p := s.config, s.config.Broker.Party
-	x := Services{Party: p, Deliveries: delivery.New(p), Notices: notice.New(p, cfg.Contact, cfg.Notices),
+	cfg, p := s.config, s.config.Broker.Member
+	x := Services{Member: p, Deliveries: delivery.New(p), Notices: notice.New(p, cfg.Contact, cfg.Notices),
 		Views: viewlog.New(p, keepLogs, cfg.Broker.BodyErased)}
 	hooks.Disposal.Send = cfg.Send
 	x.Disposals = disposal.New(p, hooks.Disposal)
-	x.Rolls = match.NewHolder(match.HolderConfig{Party: p, Index: x.Deliveries, Permitted: hooks.MayReceiveRoll})
+	x.Rolls = match.NewHolder(match.HolderConfig{Member: p, Index: x.Deliveries, Permitted: hooks.MayReceiveRoll})
 	x.Licences = licence.New(p, s.source, s.source, keepFiles,
 		func() error { return x.Recovery.CheckHold(recovery.HoldIssuing) })
 	x.Consents = consent.New(p, consent.Config{Notices: x.Notices, Views: x.Views, Denials: hooks.Denials,
-		FollowUpPercent: cfg.CallBacks, PersonRevoked: s.w.people.revoked,
+		FollowUpPercent: cfg.FollowUpPercent, PersonRevoked: s.w.people.revoked,
 		AwaitRecovery: func(ctx context.Context, holder exchange.Dept) error { return x.Recovery.Await(ctx, holder) }})
 	x.Recovery = recovery.New(p, recovery.Config{Adopt: x.Consents.Adopt, Stored: hooks.DetailRecovered,
 		Revisit: func(ctx context.Context, first uint64) error { return x.Corrections.Revisit(ctx, first) },
@@ -93,11 +93,11 @@ func (s *site) connect(hooks Hooks) Services {
 // noticeStats counts a department's undelivered notices and unconfirmed consents.
 type noticeStats struct {
 	notice.Stats
-	Unheard consent.Unheard
+	Unconfirmed consent.Unconfirmed
 }
 
 func countNotices(t *testing.T, b *Broker) noticeStats {
 	t.Helper()
 	return noticeStats{must[notice.Stats](t)(b.notices.Stats()),
-		must[consent.Unheard](t)(b.consents.CountUnconfirmed(t.Context()))}
+		must[consent.Unconfirmed](t)(b.consents.CountUnconfirmed(t.Context()))}
 }

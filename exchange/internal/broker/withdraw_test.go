@@ -13,8 +13,8 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/policy"
@@ -147,7 +147,7 @@ func TestBasisChanges(t *testing.T) {
 	t.Parallel()
 	c := newCast(t)
 	caseKey := func(w *world) string {
-		r := grounds.Request{Holder: holder, Subject: wife(), Case: grounds.CaseProof{Case: testCase}}
+		r := decision.Request{Holder: holder, Subject: wife(), Case: decision.CaseProof{Case: testCase}}
 		if err := w.sites[asker].broker.consents.AttachCase(&r); err != nil || r.Case.Key == "" {
 			w.t.Fatal("no case", err)
 		}
@@ -204,7 +204,7 @@ func TestBasisChanges(t *testing.T) {
 					}
 					// What it rested on can be told afterwards; without a baseline no rule can be read.
 					again := w.rejudged(draft)
-					if last := again[len(again)-1]; test.code != exchange.DenyUndetermined && (last == string(party.GapFacts) || last == string(party.GapUnread)) {
+					if last := again[len(again)-1]; test.code != exchange.DenyUndetermined && (last == string(local.GapFacts) || last == string(local.GapUnread)) {
 						t.Errorf("judged again: %v", again)
 					}
 				})
@@ -268,7 +268,7 @@ func TestHostileCatalogue(t *testing.T) {
 				if got := must[exchange.Answer](t)(w.askWith("k", question(id))); got.Outcome != exchange.Allowed {
 					t.Errorf("%v because of %v", got.Outcome, got.Reasons)
 				}
-				for _, item := range must[[]exchange.CatalogueItem](t)(w.sites[asker].broker.party.Catalogue(t.Context())) {
+				for _, item := range must[[]exchange.CatalogueItem](t)(w.sites[asker].broker.member.Catalogue(t.Context())) {
 					if item.Holder == holder && len(item.Fields) < 2 {
 						t.Error("the catalogue shows the holder's item as another listed it")
 					}
@@ -295,14 +295,14 @@ func TestSharedItem(t *testing.T) {
 			exchange.CatalogueField{Name: "status"}).Fields
 		b := w.sites[holder].broker
 		for range 2 { // what is cached stays what it was
-			words := must[rule.Vocabulary](t)(b.party.Words(t.Context()))
-			for _, listed := range words.Items {
+			vocabulary := must[rule.Vocabulary](t)(b.member.RuleVocabulary(t.Context()))
+			for _, listed := range vocabulary.Items {
 				if listed.Item == item && !cmp.Equal(listed.Fields, want) {
 					t.Error(cmp.Diff(listed.Fields, want))
 				}
 			}
-			if len(words.Items) != 2 {
-				t.Errorf("%d items", len(words.Items))
+			if len(vocabulary.Items) != 2 {
+				t.Errorf("%d items", len(vocabulary.Items))
 			}
 		}
 	})
@@ -371,12 +371,12 @@ func TestExpiredKey(t *testing.T) {
 			t.Fatal(err)
 		}
 		w.ask = func(ctx context.Context, from, to exchange.Dept, msg []byte) ([]byte, error) {
-			if r := must[grounds.Request](t)(party.ReadUnverified(msg)); w.now().Add(grounds.ClockSkew).After(party.FromMillis(r.Expires)) {
+			if r := must[decision.Request](t)(local.ReadUnverified(msg)); w.now().Add(decision.ClockSkew).After(local.FromMillis(r.Expires)) {
 				t.Error("a request is sent that would expire on its way")
 			}
 			return honest(ctx, from, to, msg)
 		}
-		w.advance(party.RequestLife - grounds.ClockSkew/2)
+		w.advance(local.RequestLife - decision.ClockSkew/2)
 		w.settled(id, "k")
 		w.advance(time.Hour)
 		w.settled(id, "k")
@@ -392,7 +392,7 @@ func TestAcknowledged(t *testing.T) {
 		must[exchange.Answer](t)(w.askWith("k1", question(id)))
 		must[exchange.Answer](t)(w.askWith("k2", question(id)))
 		b := w.sites[asker].broker
-		w.ok(w.sites[asker].store.Put(store.KindAck, party.BodyKey(other, w.accesses(asker)[0].id), []byte(other)))
+		w.ok(w.sites[asker].store.Put(store.KindAck, local.BodyKey(other, w.accesses(asker)[0].id), []byte(other)))
 		w.setFate(func(exchange.Dept) fate { return refuse })
 		if err := b.acknowledge(t.Context()); !exchange.Is(err, exchange.Unavailable) {
 			t.Errorf("without a quorum: %v", err)

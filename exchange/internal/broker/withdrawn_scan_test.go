@@ -139,7 +139,7 @@ func scansAreUnlinkable(t *testing.T, w *world) {
 	scan := w.newScan()
 	carrier := func() []byte {
 		id := w.consentOn(scan)
-		f := must[*ledger.Fact](t)(w.sites[asker].broker.party.Fact(t.Context(), ledger.FactAuthority, id))
+		f := must[*ledger.Fact](t)(w.sites[asker].broker.member.Fact(t.Context(), ledger.FactAuthority, id))
 		return f.Entry[4:8]
 	}
 	first, second, third := carrier(), carrier(), carrier()

@@ -80,7 +80,7 @@ func TestCorrectedFieldIsWithheld(t *testing.T) {
 		},
 		"after an erasure, until the owner confirms": func(w *world, _ *exchange.Licence, filed exchange.Correction) {
 			w.correct(filed.ID)
-			_, entry, err := w.sites[holder].broker.party.EntryAt(filed.Access)
+			_, entry, err := w.sites[holder].broker.member.EntryAt(filed.Access)
 			w.ok(err)
 			w.ok(w.disputed().Owner().Erase(lifecycle.Access{Entry: entry}))
 			w.wantField(asker, wife(), "marital_status", "withheld")
@@ -104,7 +104,7 @@ func TestCorrectedFieldIsWithheld(t *testing.T) {
 				})
 				must[[]string](w.t)(w.disputed().Owner().Reconcile(w.t.Context(), restore))
 			}
-			s.broker.party.Mark = mark
+			s.broker.member.Mark = mark
 			w.correct(filed.ID)
 			lose()
 			w.wantField(other, wife(), "marital_status", "withheld")

@@ -15,7 +15,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
@@ -215,7 +215,8 @@ func (c *cast) newWorld(t testing.TB) *world {
 		var err error
 		s.ledger, err = ledger.Open(ledger.Config{Origin: origin, Self: dept, Signers: s.signers,
 			AuthorityCert: c.authority.sign, Engine: c.engine, Second: c.engine, Storage: newMemLedger(),
-			Identify: c.identify(cert.Signing), Clock: w.now, Log: w.logger(), Verified: func(leaves []ledger.Told) {
+			Identify: c.identify(cert.Signing), Clock: w.now, Log: w.logger(),
+			Verified: func(leaves []ledger.VerifiedLeaf) {
 				if fn := s.gate.Load(); fn != nil {
 					for _, l := range leaves {
 						(*fn)(l.Entry)
@@ -258,9 +259,9 @@ func (s *site) signers(cert gm.Digest) (ledger.SigningKey, bool) {
 	return ledger.SigningKey{}, false
 }
 
-func (s *site) openers() (list []party.Opener) {
+func (s *site) openers() (list []local.Opener) {
 	for _, m := range s.generations() {
-		list = append(list, party.Opener{ID: s.w.engine.Sum(m.enc), Unwrapper: m.keys})
+		list = append(list, local.Opener{ID: s.w.engine.Sum(m.enc), Unwrapper: m.keys})
 	}
 	return list
 }
@@ -292,7 +293,7 @@ func (c carrier) Ask(ctx context.Context, to exchange.Dept, msg []byte) ([]byte,
 	return c.w.ask(ctx, c.from, to, msg)
 }
 
-func (c carrier) Tell(ctx context.Context, to exchange.Dept, word []byte) error {
+func (c carrier) SendCorrection(ctx context.Context, to exchange.Dept, word []byte) error {
 	return c.w.tell(ctx, c.from, to, word)
 }
 
@@ -306,11 +307,11 @@ func (carrier) Recycle(chunk []byte) { clear(chunk[:cap(chunk)]) }
 // answersAbout is the search that a node has an index for.
 func (s *site) answersAbout(about exchange.Subject, item exchange.Item, _ ledger.ID) (ids []ledger.ID, err error) {
 	for _, a := range s.w.accesses(s.dept) {
-		_, e, err := s.broker.party.Access(a.Holder, a.id)
+		_, e, err := s.broker.member.Access(a.Holder, a.id)
 		if err != nil || a.Holder != s.dept {
 			continue
 		}
-		if body, gap, err := s.broker.party.BodyOf(e); err == nil && gap == "" && body.Subject == about && body.Item == item {
+		if body, gap, err := s.broker.member.BodyOf(e); err == nil && gap == "" && body.Subject == about && body.Item == item {
 			ids = append(ids, a.id)
 		}
 	}
@@ -443,7 +444,7 @@ func (w *world) publish(dept exchange.Dept, change ledger.FactChange) {
 	if change.Action != ledger.Withdraw {
 		change.Replaces = w.factRef(change.Type, change.Key).Version
 	}
-	w.ok(b.party.Append(w.t.Context(), "test", b.party.FactEntry(change)))
+	w.ok(b.member.Append(w.t.Context(), "test", b.member.FactEntry(change)))
 	w.delivered()
 }
 

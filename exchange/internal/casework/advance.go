@@ -11,7 +11,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/casework/casefile"
 	"xinqiao/exchange/internal/core/jobs"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
@@ -24,7 +24,7 @@ func (s *Service) advance(ctx context.Context, r *casefile.Record) (*casefile.Re
 	if failure == nil {
 		failure = s.pursue(ctx, r, got)
 	}
-	s.party.Crash("case-after-requests")
+	s.member.Crash("case-after-requests")
 	ctx, cancel := context.WithTimeout(ctx, roundTimeout) // its own, since a silent holder uses up that of pursue
 	defer cancel()
 	unread := s.reread(ctx, r, got)
@@ -38,20 +38,20 @@ func (s *Service) advance(ctx context.Context, r *casefile.Record) (*casefile.Re
 		if unread == nil {
 			noteReady(r, got)
 		}
-		warnOfExpiry(r, s.party.Clock())
+		warnOfExpiry(r, s.member.Clock())
 	} else {
 		failure = errors.Join(failure, s.releaseNoted(ctx, r), s.markClosed(ctx, r))
 	}
-	due := casefile.Earlier(nextDeadline(r), nextWarning(r, s.party.Clock()))
+	due := casefile.Earlier(nextDeadline(r), nextWarning(r, s.member.Clock()))
 	if failure != nil || casefile.Find(r.Needs, func(n *casefile.Need) bool { return n.Task != "" }) != nil {
 		r.Pause = int64(jobs.Backoff(time.Duration(r.Pause), firstPause, longestPause))
-		due = casefile.Earlier(due, s.party.Clock().Add(time.Duration(r.Pause)))
+		due = casefile.Earlier(due, s.member.Clock().Add(time.Duration(r.Pause)))
 	} else {
 		r.Pause = 0
 	}
-	if failure != nil && !party.IsTransient(failure) && !errors.Is(failure,
+	if failure != nil && !local.IsTransient(failure) && !errors.Is(failure,
 		context.DeadlineExceeded) && ctx.Err() == nil {
-		s.party.Log.Warn("failed to continue a case", "id", r.ID.String(), "err", failure)
+		s.member.Log.Warn("failed to continue a case", "id", r.ID.String(), "err", failure)
 	}
 	return got, errors.Join(s.store.Save(r, due), unread)
 }
@@ -306,7 +306,7 @@ func (s *Service) resumeDue(ctx context.Context) error {
 	return s.store.Due.RunOnce(ctx, func(ctx context.Context, job jobs.Job[time.Time]) error {
 		id := ledger.ID(job.Key)
 		defer s.store.Lock(id)()
-		if at, due, err := s.store.DueAt.Get(job.Key); err != nil || !due || at.After(s.party.Clock()) {
+		if at, due, err := s.store.DueAt.Get(job.Key); err != nil || !due || at.After(s.member.Clock()) {
 			return err // a caller has advanced it meanwhile
 		}
 		r, err := s.store.Load(id)
@@ -349,5 +349,5 @@ func (s *Service) follow(_ context.Context, e exchange.Event) error {
 			r.WithdrawBasis(b, cases.MainLine)
 		}
 	}
-	return s.store.Save(r, s.party.Clock())
+	return s.store.Save(r, s.member.Clock())
 }

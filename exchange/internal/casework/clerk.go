@@ -30,7 +30,7 @@ func (s *Service) check(ctx context.Context, by cases.Caller, r *casefile.Record
 	if err != nil {
 		return err
 	}
-	law, err := s.party.Law(ctx)
+	law, err := s.member.Law(ctx)
 	if err != nil {
 		return err
 	}
@@ -46,7 +46,7 @@ func (s *Service) check(ctx context.Context, by cases.Caller, r *casefile.Record
 // KeepWitness stores the signed statement of a draft's witness for as long as the case.
 func (s *Service) KeepWitness(ctx context.Context, by cases.Caller, id string, statement []byte) error {
 	_, err := s.change(ctx, by, id, func(r *casefile.Record) (cases.Case, error) {
-		sealed, err := s.party.Keys.SealLocal("witness", r.ID[:], statement)
+		sealed, err := s.member.Keys.SealLocal("witness", r.ID[:], statement)
 		if err == nil && r.State == cases.Draft {
 			err = s.store.KeepWitness(r.ID, sealed)
 		}

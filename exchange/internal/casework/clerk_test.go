@@ -12,7 +12,7 @@ import (
 func TestCounterDutiesNeedWitnessAndPermission(t *testing.T) {
 	t.Parallel()
 	p, db := casefiletest.Local(t)
-	s := New(Config{Party: p, DB: db})
+	s := New(Config{Member: p, DB: db})
 	r, _ := casefiletest.Sample()
 	r.Self = "gongan"
 	r.Matter.Needs[0].Basis = exchange.BasisStatutoryDuty

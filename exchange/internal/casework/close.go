@@ -29,7 +29,7 @@ func (s *Service) Close(ctx context.Context, by cases.Caller, id string, c cases
 
 func (s *Service) closeHere(ctx context.Context, by cases.Caller, id string, c cases.Closing) (cases.Case, error) {
 	return s.change(ctx, by, id, func(r *casefile.Record) (cases.Case, error) {
-		if _, err := s.party.ActiveTicket(ctx, "casework.Close", "/operator", c.Operator, false); err != nil {
+		if _, err := s.member.ActiveTicket(ctx, "casework.Close", "/operator", c.Operator, false); err != nil {
 			return cases.Case{}, err
 		}
 		if err := s.decide(ctx, r, c); err != nil {
@@ -57,7 +57,7 @@ func (s *Service) closeHere(ctx context.Context, by cases.Caller, id string, c c
 				return cases.Case{}, err
 			}
 			r.Close()
-			s.party.Log.Info("case closed", "system", by.System, "id", id, "operator", string(c.Operator))
+			s.member.Log.Info("case closed", "system", by.System, "id", id, "operator", string(c.Operator))
 		}
 		closed, err := s.saveAndAdvance(ctx, r, by)
 		if err != nil {
@@ -76,10 +76,10 @@ func (s *Service) closeHere(ctx context.Context, by cases.Caller, id string, c c
 func (s *Service) closeBasis(ctx context.Context, r *casefile.Record, b *casefile.Basis,
 	name casefile.NameResult) error {
 	if b.WaitsFor(name) && !b.Ended {
-		if err := s.party.Sync(ctx); err != nil {
+		if err := s.member.Sync(ctx); err != nil {
 			return err
 		}
-		fact, err := s.party.Fact(ctx, ledger.FactAuthority, b.Authority)
+		fact, err := s.member.Fact(ctx, ledger.FactAuthority, b.Authority)
 		if err != nil {
 			return err
 		}
@@ -184,7 +184,7 @@ func (s *Service) withdrawLine(ctx context.Context, r *casefile.Record, l casefi
 		return nil
 	}
 	if witness.By != "" || !witness.LoggedIn {
-		if err := s.party.RequireOfficer(ctx, "casework.Withdraw", witness.By); err != nil {
+		if err := s.member.RequireOfficer(ctx, "casework.Withdraw", witness.By); err != nil {
 			return err
 		}
 	}
@@ -207,7 +207,7 @@ func (s *Service) endConsent(ctx context.Context, r *casefile.Record, b *casefil
 		}
 		// One that has ended, at the holder for example, cannot be narrowed, and the lead would ask for that forever.
 		if state := policy.AuthorityState(info.State); state == policy.StateWithdrawn || state == policy.StateInvalid ||
-			!s.party.Clock().Before(r.BasisExpiry(b)) {
+			!s.member.Clock().Before(r.BasisExpiry(b)) {
 			kind = cases.MainLine
 		}
 	}

@@ -30,7 +30,7 @@ func (s *Service) markClosed(ctx context.Context, r *casefile.Record) error {
 	if d := r.Decision; d != nil {
 		mark.Value = d.At<<resultBits | int64(slices.Index(markedResults(), d.Result))
 	}
-	if err := s.party.Mark(ctx, mark); err != nil {
+	if err := s.member.Mark(ctx, mark); err != nil {
 		return err
 	}
 	return s.store.NoteMarked(r.ID)
@@ -57,7 +57,7 @@ func (s *Service) replayClosing(mark lifecycle.Mark) error {
 	}
 	r.Close()
 	r.Pending.Closed = false // the ledger has its mark
-	return s.store.Save(r, s.party.Clock())
+	return s.store.Save(r, s.member.Clock())
 }
 
 // The withdrawal of another department's line is marked, because the ledger may show nothing of it yet. So is that of
@@ -78,7 +78,7 @@ func (s *Service) markLines(ctx context.Context, r *casefile.Record) error {
 			return err
 		}
 		mark := lifecycle.Mark{Topic: lineTopic, ID: markID(r, l), Value: int64(slices.Index(markedLines(), l.Kind))}
-		if err := s.party.Mark(ctx, mark); err != nil {
+		if err := s.member.Mark(ctx, mark); err != nil {
 			return err
 		}
 		r.Unmarked = r.Unmarked[1:]

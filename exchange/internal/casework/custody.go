@@ -8,7 +8,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/casework/casefile"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/catalogue"
@@ -18,7 +18,7 @@ import (
 
 func (s *Service) postOf(t authority.Ticket, supervising bool) casefile.Post {
 	return casefile.Post{Officer: t.Operator, Supervising: supervising, Role: t.Role, Unit: t.Unit,
-		Ticket: t.Digest(s.party.Engine)}
+		Ticket: t.Digest(s.member.Engine)}
 }
 
 func notePost(r *casefile.Record, p casefile.Post) {
@@ -37,7 +37,7 @@ func (s *Service) left(ctx context.Context, r *casefile.Record, by casefile.Staf
 		if officer == "" {
 			continue
 		}
-		t, err := s.party.ActiveTicket(ctx, "casework.staff", "", officer, supervising)
+		t, err := s.member.ActiveTicket(ctx, "casework.staff", "", officer, supervising)
 		if exchange.Is(err, exchange.Invalid) {
 			return true, nil
 		} else if err != nil {
@@ -59,27 +59,27 @@ func (s *Service) lockedOut(ctx context.Context, r *casefile.Record, n *casefile
 	if casefile.IsCounter(r.System) || clerk == "" {
 		return false, nil
 	}
-	_, err := s.party.ActiveTicket(ctx, "casework.staff", "", clerk, false)
+	_, err := s.member.ActiveTicket(ctx, "casework.staff", "", clerk, false)
 	if !exchange.Is(err, exchange.Invalid) {
 		return false, err
 	}
-	listed := slices.ContainsFunc(s.party.Roster(), func(t authority.Ticket) bool { return t.Operator == clerk })
-	unknown := errors.Is(err, party.ErrNoRoster) || errors.Is(err, party.ErrNoTickets)
+	listed := slices.ContainsFunc(s.member.Roster(), func(t authority.Ticket) bool { return t.Operator == clerk })
+	unknown := errors.Is(err, local.ErrNoRoster) || errors.Is(err, local.ErrNoTickets)
 	then := r.Post(clerk, false)
 	if listed || unknown || then == nil {
 		return listed || unknown, nil
 	}
 	var struck bool // a later roster without the clerk does not end the suspension
-	err = s.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	err = s.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		struck = v.StruckAt(v.Fact(ledger.FactRoster, string(r.Self)), then.Ticket) != 0
 		return nil
 	})
-	return struck, party.LedgerError("casework.staff", err)
+	return struck, local.LedgerError("casework.staff", err)
 }
 
 // checkLead refuses a plan whose matter has moved to another department since it was made.
 func (s *Service) checkLead(ctx context.Context, r *casefile.Record) error {
-	moved, err := s.party.Successions(ctx)
+	moved, err := s.member.Successions(ctx)
 	if err != nil {
 		return err
 	}
@@ -141,7 +141,7 @@ func (s *Service) survey(ctx context.Context, r *casefile.Record) error {
 		if r.State != cases.Open || r.Obtainer(n.ID) != r.Self || !sendable(r, n) && !refused {
 			continue
 		}
-		items, err := s.party.Catalogue(ctx)
+		items, err := s.member.Catalogue(ctx)
 		if err != nil {
 			return err
 		}

@@ -48,6 +48,6 @@ func (s *Service) decide(ctx context.Context, r *casefile.Record, c cases.Closin
 			return err
 		}
 	}
-	r.Decision = &casefile.Decision{Result: c.Result, Reason: reason, At: s.party.Clock().Unix(), Operator: c.Operator}
+	r.Decision = &casefile.Decision{Result: c.Result, Reason: reason, At: s.member.Clock().Unix(), Operator: c.Operator}
 	return nil
 }

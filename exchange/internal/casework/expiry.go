@@ -6,7 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/casework/casefile"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 )
 
@@ -26,7 +26,7 @@ func nextWarning(r *casefile.Record, now time.Time) (next time.Time) {
 	for i := range r.Needs {
 		// The ledger's time decides, and it may be behind this node's clock.
 		if n := &r.Needs[i]; n.InUse() && !r.NeedExpiry(n).IsZero() && !slices.Contains(r.LockedNeeds, n.Ref()) {
-			next = casefile.Earlier(next, party.Later(r.NeedExpiry(n), now.Add(time.Minute)))
+			next = casefile.Earlier(next, local.Later(r.NeedExpiry(n), now.Add(time.Minute)))
 		}
 	}
 	return next

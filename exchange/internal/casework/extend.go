@@ -34,7 +34,7 @@ func (s *Service) extend(ctx context.Context, by cases.Caller, draft *casefile.R
 		if err := s.admit(ctx, by, draft, a, store); err != nil {
 			return cases.Case{}, err
 		}
-		s.party.Log.Info("case extended", "system", by.System, "id", r.ID.String(), "operator", string(a.Operator))
+		s.member.Log.Info("case extended", "system", by.System, "id", r.ID.String(), "operator", string(a.Operator))
 		return s.advanceAndReport(ctx, r, by)
 	})
 }
@@ -82,7 +82,7 @@ func (s *Service) storeExtension(ctx context.Context, r, draft *casefile.Record,
 	if err != nil {
 		return err
 	}
-	job := s.store.Due.Enqueue(r.ID[:], s.party.Clock().Add(firstPause))
+	job := s.store.Due.Enqueue(r.ID[:], s.member.Clock().Add(firstPause))
 	return s.store.Commit(r, append(slices.Concat(scans, deleted), job)...)
 }
 

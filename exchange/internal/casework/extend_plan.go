@@ -90,7 +90,7 @@ func (s *Service) finishExtension(ctx context.Context, r *casefile.Record) error
 
 // replanNames decides again which of the needs compare a name, since their items may be others now.
 func (s *Service) replanNames(ctx context.Context, r *casefile.Record, needs []casefile.Need) error {
-	catalogue, err := s.party.Catalogue(ctx)
+	catalogue, err := s.member.Catalogue(ctx)
 	if err != nil {
 		return err
 	}
@@ -119,14 +119,14 @@ func (s *Service) fingerprint(ctx context.Context, c *casefile.Record) (gm.Diges
 		var fact *ledger.Fact // the lead's record lacks a withdrawal at another department
 		if b := c.Basis(c.Needs[i].Basis); b != nil {
 			var err error
-			if fact, err = s.party.Fact(ctx, ledger.FactAuthority, b.Authority); err != nil {
+			if fact, err = s.member.Fact(ctx, ledger.FactAuthority, b.Authority); err != nil {
 				return gm.Digest{}, err
 			}
 		}
 		narrowed := fact != nil && len(fact.Wider()) > 0
 		state = fmt.Appendln(state, renewable(c, &c.Needs[i]), fact != nil && !fact.Active, narrowed)
 	}
-	return s.party.Engine.Sum(state), nil
+	return s.member.Engine.Sum(state), nil
 }
 
 // checkUnchanged refuses the draft of an extension whose case has changed since the plan.
@@ -134,7 +134,7 @@ func (s *Service) checkUnchanged(ctx context.Context, c, draft *casefile.Record)
 	if err := s.checkExtensible(c); err != nil {
 		return err
 	}
-	if err := s.party.Sync(ctx); err != nil {
+	if err := s.member.Sync(ctx); err != nil {
 		return err
 	}
 	state, err := s.fingerprint(ctx, c)

@@ -10,7 +10,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/casework/casefile"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/privacy/correction"
 	"xinqiao/exchange/internal/privacy/disposal"
 	"xinqiao/ledger"
@@ -20,7 +20,7 @@ import (
 // takeResponse judges whether a response meets a need.
 func takeResponse(r *casefile.Record, n *casefile.Need, a exchange.Answer, got *casefile.Responses) {
 	spec := r.Spec(n.ID)
-	n.Retained = party.AddPeriod(a.Receipt.Time, a.Retain).Unix()
+	n.Retained = local.AddPeriod(a.Receipt.Time, a.Retain).Unix()
 	switch {
 	case spec.Origin == matter.Deposit && r.NewestDeposit(spec, &a) == nil:
 		n.Set(cases.MustBring, casefile.UnsuitableDeposit)
@@ -79,7 +79,7 @@ func (s *Service) reread(ctx context.Context, r *casefile.Record, got *casefile.
 			return err
 		case exchange.AsError(err).Code == exchange.DenyMaterial:
 			n.Set(cases.Invalid, casefile.Revoked)
-		case r.StepEnded(n) && !r.WithdrawnAfterApproval(n, err, s.party.Clock()):
+		case r.StepEnded(n) && !r.WithdrawnAfterApproval(n, err, s.member.Clock()):
 		default:
 			n.Set(cases.Invalid, casefile.Unavailable)
 		}
@@ -125,5 +125,5 @@ func (s *Service) isCorrected(ctx context.Context, n *casefile.Need, a *exchange
 	if err != nil {
 		return false, err
 	}
-	return correction.Corrected(s.party, holder, id)
+	return correction.Corrected(s.member, holder, id)
 }

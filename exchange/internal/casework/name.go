@@ -16,7 +16,7 @@ func (s *Service) planNameChecks(ctx context.Context, r *casefile.Record) error 
 	if r.Names != nil || r.State == cases.Closed {
 		return nil
 	}
-	catalogue, err := s.party.Catalogue(ctx)
+	catalogue, err := s.member.Catalogue(ctx)
 	if err != nil {
 		return err
 	}

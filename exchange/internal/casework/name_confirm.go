@@ -120,7 +120,7 @@ func (s *Service) checkOfficers(ctx context.Context, r *casefile.Record, c cases
 	}
 	officers, err := s.witnesses(ctx, r, c.Officers)
 	result := casefile.NameResult{State: cases.NameConfirmed, Reason: c.Reason, Officers: officers,
-		At: s.party.Clock().Unix()}
+		At: s.member.Clock().Unix()}
 	if c.Reason == cases.NotCompared {
 		result.State = cases.NameUnchecked
 	}
@@ -131,7 +131,7 @@ func (s *Service) checkOfficers(ctx context.Context, r *casefile.Record, c cases
 func (s *Service) isNumberOf(who exchange.Subject, typed string) bool {
 	retyped := who
 	retyped.ID = typed
-	return normalize.Subject(retyped, s.party.Population).Same(who) || typed == who.Key()
+	return normalize.Subject(retyped, s.member.Population).Same(who) || typed == who.Key()
 }
 
 // auditConfirmation puts a confirmation on the ledger, under each officer and the person.

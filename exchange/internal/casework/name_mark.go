@@ -59,7 +59,7 @@ func (s *Service) followRejection(ctx context.Context, r *casefile.Record, at in
 	}
 	x := rejection{party: uint16(at), need: int16(slices.IndexFunc(r.Needs, decisive)),
 		state: uint8(slices.Index(markedNames(), state))}
-	if err := s.party.Mark(ctx, lifecycle.Mark{Topic: nameTopic, ID: r.ID, Value: x.encode()}); err != nil {
+	if err := s.member.Mark(ctx, lifecycle.Mark{Topic: nameTopic, ID: r.ID, Value: x.encode()}); err != nil {
 		return err
 	}
 	if state != cases.NameDiffers {

@@ -16,7 +16,7 @@ import (
 func (s *Service) Unknown(number exchange.Case) bool {
 	ids, err := s.store.CitedIDs(number)
 	if err != nil {
-		s.party.Log.Warn("failed to look up a case number; counting it as unknown", "err", err)
+		s.member.Log.Warn("failed to look up a case number; counting it as unknown", "err", err)
 	}
 	return len(ids) == 0
 }

@@ -13,7 +13,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/casework/casefile"
 	"xinqiao/exchange/internal/casework/casefile/casefiletest"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -59,7 +59,7 @@ func TestEarlierCasesAreIndexedByParty(t *testing.T) {
 	check(err)
 	start := func(writes int) *Service {
 		db := records.NewDB(flakyStore{file, &writes}, keys)
-		return New(Config{DB: db, Party: &party.Party{Config: party.Config{Keys: keys, Clock: time.Now}}})
+		return New(Config{DB: db, Member: &local.Member{Config: local.Config{Keys: keys, Clock: time.Now}}})
 	}
 	migrate := func(s *Service) error { return s.cfg.DB.Migrate(t.Context(), slog.New(slog.DiscardHandler)) }
 

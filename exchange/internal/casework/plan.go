@@ -11,8 +11,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/casework/casefile"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/normalize"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
 	"xinqiao/policy/matter"
@@ -41,7 +41,7 @@ func (s *Service) Plan(ctx context.Context, by cases.Caller, p cases.Plan) (case
 // finishPlan decides what a new draft requests, writes its sheets and stores it.
 func (s *Service) finishPlan(ctx context.Context, by cases.Caller, r *casefile.Record, p cases.Plan) (
 	_ cases.Case, err error) {
-	if !s.plans.Take(by.System, s.party.Clock()) {
+	if !s.plans.Take(by.System, s.member.Clock()) {
 		return cases.Case{}, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRate,
 			Msg:  fmt.Sprintf("this system has reached today's limit of %d plans", maxDailyPlans),
 			Hint: "find the cause; the limit resets at midnight UTC (08:00 in Beijing)"}
@@ -92,7 +92,7 @@ func (s *Service) newDraft(ctx context.Context, by cases.Caller, p cases.Plan) (
 	if _, err := s.store.UnusedNumber(p.Case); err != nil {
 		return nil, err
 	}
-	if err := addPeople(r, p.Parties, s.party.PopulationOf); err != nil {
+	if err := addPeople(r, p.Parties, s.member.PopulationOf); err != nil {
 		return nil, err
 	}
 	if err := addSteps(r, p.Without); err != nil {
@@ -112,20 +112,20 @@ func (s *Service) emptyDraft(ctx context.Context, by cases.Caller, p cases.Plan)
 	if err != nil {
 		return nil, err
 	}
-	if def.Lead != s.party.Self {
+	if def.Lead != s.member.Self {
 		return nil, casefile.Invalid("/matter", "send the application to that department's node",
 			"this matter is led by %s", def.Lead)
 	}
 	id := ledger.NewID()
-	now := s.party.Clock()
-	return &casefile.Record{ID: id, State: cases.Draft, System: by.System, Unit: by.Unit, Self: s.party.Self,
+	now := s.member.Clock()
+	return &casefile.Record{ID: id, State: cases.Draft, System: by.System, Unit: by.Unit, Self: s.member.Self,
 		Matter: def,
 		Number: p.Case, Lang: language, Created: now.Unix(), Expires: now.Add(casefile.DraftLife).Unix()}, nil
 }
 
 // planExpiry sets the end of a draft's legal bases.
 func (s *Service) planExpiry(ctx context.Context, r *casefile.Record, atMost time.Time) error {
-	law, err := s.party.Law(ctx)
+	law, err := s.member.Law(ctx)
 	if err != nil {
 		return err
 	}
@@ -237,11 +237,11 @@ func chooseDeposits(r *casefile.Record, list []cases.Deposited) error {
 // dropUnobtainable keeps off the sheets what no rule offers, what the holder cannot find by the person's document, and
 // what the person has recently refused.
 func (s *Service) dropUnobtainable(ctx context.Context, r *casefile.Record) error {
-	catalogue, err := s.party.Catalogue(ctx)
+	catalogue, err := s.member.Catalogue(ctx)
 	if err != nil {
 		return err
 	}
-	moved, err := s.party.Successions(ctx)
+	moved, err := s.member.Successions(ctx)
 	if err != nil {
 		return err
 	}
@@ -302,7 +302,7 @@ func groupBases(r *casefile.Record) {
 			continue
 		}
 		// It becomes the consent's public id. A time in it would link the consents of one plan.
-		random := party.Nonce()
+		random := local.Nonce()
 		want.ID = ledger.ID(random[:]).String()
 		n.Basis = want.ID
 		r.Bases = append(r.Bases, want)

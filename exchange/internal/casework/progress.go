@@ -44,14 +44,14 @@ func (s *Service) Report(ctx context.Context, by cases.Caller, id string, in cas
 		if r.Leads() {
 			err = s.joint.ApplyReport(ctx, r, st, n, nil)
 		} else {
-			st.Apply(n, s.party.Clock())
+			st.Apply(n, s.member.Clock())
 			r.Emit(exchange.EventCaseProgress)
 			r.Send(r.Matter.Lead, casefile.Message{News: &n})
 		}
 		if err != nil {
 			return cases.Case{}, err
 		}
-		s.party.Log.Info("case step reported", "system", by.System, "id", id, "step", st.ID, "state", string(n.State),
+		s.member.Log.Info("case step reported", "system", by.System, "id", id, "step", st.ID, "state", string(n.State),
 			"operator", string(in.Operator))
 		return s.saveAndAdvance(ctx, r, by)
 	})
@@ -81,7 +81,7 @@ func (s *Service) checkReport(ctx context.Context, by cases.Caller, r *casefile.
 		return casefile.Conflict("a step is referred when the earlier ones are approved, then accepted, then decided",
 			"the step is %s, and cannot become %s", st.State, n.State)
 	}
-	law, err := s.party.Law(ctx)
+	law, err := s.member.Law(ctx)
 	if err != nil {
 		return err
 	}
@@ -95,7 +95,7 @@ func (s *Service) checkReport(ctx context.Context, by cases.Caller, r *casefile.
 		}
 		return s.checkStaff(ctx, r, law, who, st.ID)
 	}
-	if _, err := s.party.ActiveTicket(ctx, "casework.Report", "/operator", who.Operator, false); err != nil ||
+	if _, err := s.member.ActiveTicket(ctx, "casework.Report", "/operator", who.Operator, false); err != nil ||
 		n.Result != cases.Approved {
 		return err
 	}

@@ -10,7 +10,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/casework/casefile"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -25,7 +25,7 @@ type rechecker struct {
 // The number of this department itself concerns all materials.
 type rights map[exchange.Dept]uint64
 
-func readRights(ctx context.Context, p *party.Party) (now rights, err error) {
+func readRights(ctx context.Context, p *local.Member) (now rights, err error) {
 	err = p.Ledger.Read(ctx, func(v *ledger.View) error {
 		now = rights{}
 		add := func(dept exchange.Dept, facts ...*ledger.Fact) {
@@ -49,7 +49,7 @@ func readRights(ctx context.Context, p *party.Party) (now rights, err error) {
 			v.Fact(ledger.FactBaseline, string(exchange.Authority)))
 		return nil
 	})
-	return now, party.LedgerError("casework.recheck", err)
+	return now, local.LedgerError("casework.recheck", err)
 }
 
 // changed returns a test for the cases that may disagree with the present rights, or nil if none does.
@@ -71,7 +71,7 @@ func (c *rechecker) step(ctx context.Context) error {
 	if first, err := s.store.OpenIDs(1); err != nil || len(first) == 0 {
 		return err
 	}
-	now, err := readRights(ctx, s.party)
+	now, err := readRights(ctx, s.member)
 	affected := c.changed(now)
 	if err != nil || affected == nil {
 		return err
@@ -84,11 +84,11 @@ func (c *rechecker) step(ctx context.Context) error {
 		if c.recheck(ctx, id, affected) == nil {
 			continue
 		}
-		if ctx.Err() != nil || s.party.Sync(ctx) != nil {
+		if ctx.Err() != nil || s.member.Sync(ctx) != nil {
 			return nil // no case can be read now, so the next step starts again
 		}
 		// The case's own job reports the failure, and retries.
-		if err := s.cfg.DB.Commit(s.store.Due.Enqueue(id[:], s.party.Clock())); err != nil {
+		if err := s.cfg.DB.Commit(s.store.Due.Enqueue(id[:], s.member.Clock())); err != nil {
 			return err
 		}
 	}
@@ -123,7 +123,7 @@ func (c *rechecker) recheck(ctx context.Context, id ledger.ID, affected func(*ca
 
 // refresh reads those of the cases that step has not reached yet. Without the ledger they stay as they are stored.
 func (c *rechecker) refresh(ctx context.Context, list []*casefile.Record) {
-	now, err := readRights(ctx, c.service.party)
+	now, err := readRights(ctx, c.service.member)
 	affected := c.changed(now)
 	for i := 0; err == nil && affected != nil && i < len(list); i++ {
 		if affected(list[i]) {

@@ -75,7 +75,7 @@ func (s *Service) progress(ctx context.Context, r *casefile.Record, p *casefile.
 // Describe returns a case as the API shows it. got has the responses to show, and may be nil.
 func (s *Service) Describe(ctx context.Context, r *casefile.Record, got *casefile.Responses, l lang.Language) (
 	cases.Case, error) {
-	c := cases.Case{Summary: r.Summary(s.party.Clock(), l), Expires: time.Unix(r.NotAfter, 0).UTC(),
+	c := cases.Case{Summary: r.Summary(s.member.Clock(), l), Expires: time.Unix(r.NotAfter, 0).UTC(),
 		Needs: []cases.Need{}, Bring: r.ToBring(l), Form: r.PrefilledForm(got, l), Decision: r.Decision.Report()}
 	if r.Extends != nil {
 		c.Extends = r.Extends.ID.String()
@@ -83,7 +83,7 @@ func (s *Service) Describe(ctx context.Context, r *casefile.Record, got *casefil
 	if r.State == cases.Draft {
 		c.Expires = r.Expiry().UTC()
 	}
-	law, err := s.party.Law(ctx)
+	law, err := s.member.Law(ctx)
 	if err != nil {
 		return c, err
 	}
@@ -148,7 +148,7 @@ func (s *Service) reportParties(ctx context.Context, r *casefile.Record, l lang.
 	recorded := map[string]notice.Recorded{}
 	ended := map[string]bool{}
 	for _, b := range r.Bases {
-		if f, err := s.party.Fact(ctx, ledger.FactAuthority, b.Authority); err != nil {
+		if f, err := s.member.Fact(ctx, ledger.FactAuthority, b.Authority); err != nil {
 			return nil, err
 		} else if f != nil {
 			recorded[b.Authority] = notice.Recorded{Index: f.Version - 1, EarlierEnd: b.NotAfter}
@@ -199,7 +199,7 @@ func (s *Service) Open(ctx context.Context, by cases.Caller, p exchange.Page) ([
 	s.rechecks.refresh(ctx, page)
 	list := []cases.Summary{}
 	for _, r := range page {
-		list = append(list, r.Summary(s.party.Clock(), by.Language))
+		list = append(list, r.Summary(s.member.Clock(), by.Language))
 	}
 	return list, next, nil
 }

@@ -82,7 +82,7 @@ func (s *Service) checkScansAgain(ctx context.Context, r *casefile.Record, b *ca
 	if !casefile.Final(refusal) {
 		return refusal
 	}
-	if f, err := s.party.Fact(ctx, ledger.FactAuthority, b.Authority); f != nil || err != nil {
+	if f, err := s.member.Fact(ctx, ledger.FactAuthority, b.Authority); f != nil || err != nil {
 		return err
 	}
 	return refusal

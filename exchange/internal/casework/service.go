@@ -9,10 +9,10 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/casework/casefile"
 	"xinqiao/exchange/internal/casework/joint"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/event"
-	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/jobs"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/ledger"
@@ -39,7 +39,7 @@ type Matters interface {
 
 // Config is what a Service needs. Every field is required.
 type Config struct {
-	Party     *party.Party
+	Member    *local.Member
 	Consents  *consent.Manager
 	Exchanges Exchanges
 	Matters   Matters
@@ -54,7 +54,7 @@ type Config struct {
 	// Relied is broker.Relied.
 	Relied func(ctx context.Context, response string) (exchange.Answer, error)
 	// RequestOf is broker.RequestOf.
-	RequestOf func(ctx context.Context, response string) (grounds.Request, error)
+	RequestOf func(ctx context.Context, response string) (decision.Request, error)
 	// CancelWatches ends the watches on a subject under a case's number.
 	CancelWatches func(ctx context.Context, number exchange.Case, who exchange.Subject) error
 	// Audit records a clerk's read, or an officer's confirmation of a name.
@@ -67,9 +67,9 @@ type Config struct {
 
 // A Service handles one department's cases. It is safe for concurrent use.
 type Service struct {
-	cfg   Config
-	party *party.Party
-	plans party.DailyQuota // by system
+	cfg    Config
+	member *local.Member
+	plans  local.DailyQuota // by system
 
 	store    *casefile.Store
 	joint    *joint.Coordinator
@@ -85,11 +85,11 @@ const (
 
 // New returns a Service and declares its tables.
 func New(cfg Config) *Service {
-	s := &Service{cfg: cfg, party: cfg.Party, plans: party.DailyQuota{Limit: maxDailyPlans},
-		store: casefile.NewStore(cfg.Party, cfg.DB, cfg.Journal)}
+	s := &Service{cfg: cfg, member: cfg.Member, plans: local.DailyQuota{Limit: maxDailyPlans},
+		store: casefile.NewStore(cfg.Member, cfg.DB, cfg.Journal)}
 	s.rechecks = &rechecker{service: s}
 	s.joint = joint.New(joint.Config{
-		Party: cfg.Party, DB: cfg.DB, Store: s.store, Consents: cfg.Consents, Matters: cfg.Matters,
+		Member: cfg.Member, DB: cfg.DB, Store: s.store, Consents: cfg.Consents, Matters: cfg.Matters,
 		Send: cfg.Send, Call: cfg.Call, Relied: cfg.Relied, KeptUntil: cfg.KeptUntil,
 		Local: joint.Local{
 			Advance: s.advance, Renew: s.renew, EndConsent: s.endConsent, CheckScans: s.checkScansAgain,
@@ -112,7 +112,7 @@ func (s *Service) Joint() *joint.Coordinator { return s.joint }
 // Run resumes unfinished cases, delivers messages and follows events, until ctx ends.
 func (s *Service) Run(ctx context.Context) {
 	var wg sync.WaitGroup
-	log := s.party.Log
+	log := s.member.Log
 	wg.Go(func() { s.store.Due.Every(ctx, log, time.Second, "failed to continue cases", s.resumeDue) })
 	wg.Go(func() { jobs.Every(ctx, log, time.Second, "failed to recheck cases", s.rechecks.step) })
 	wg.Go(func() { s.joint.Run(ctx) })

@@ -11,7 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/casework/casefile"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/policy/authority"
 )
@@ -23,7 +23,7 @@ const readsPerNeed = 3
 func (s *Service) SheetWriter(ctx context.Context, r *casefile.Record) (notice.SheetWriter, error) {
 	renderer, err := s.cfg.Consents.Notices().Renderer(ctx)
 	if err != nil {
-		return notice.SheetWriter{}, party.LedgerError("casework.sheet", err)
+		return notice.SheetWriter{}, local.LedgerError("casework.sheet", err)
 	}
 	return renderer.Sheets(r.Lang, notice.SheetCase{Title: casefile.Title(r.Matter.Title, r.Lang), Case: r.Number,
 		Unit: r.Unit, NotAfter: time.Unix(r.NotAfter, 0)}), nil
@@ -35,7 +35,7 @@ func (s *Service) writeSheets(ctx context.Context, r *casefile.Record) error {
 	if err != nil {
 		return err
 	}
-	catalogue, err := s.party.Catalogue(ctx)
+	catalogue, err := s.member.Catalogue(ctx)
 	if err != nil {
 		return err
 	}
@@ -80,7 +80,7 @@ func (s *Service) writeSheets(ctx context.Context, r *casefile.Record) error {
 			continue
 		}
 		sh.addText(strings.Join(append(duties, w.Declaration()), "\n\n"))
-		root := authority.SheetRoot(s.party.Engine, sh.Blocks)
+		root := authority.SheetRoot(s.member.Engine, sh.Blocks)
 		sh.Root = hex.EncodeToString(root[:])
 		sh.Signature = w.Signature(sh.Root)
 		p.Sheet = sh.Sheet
@@ -95,7 +95,7 @@ type draftSheet struct {
 }
 
 func (sh *draftSheet) addText(text string) {
-	sh.Blocks = append(sh.Blocks, authority.Block{Salt: party.Nonce(), Text: text})
+	sh.Blocks = append(sh.Blocks, authority.Block{Salt: local.Nonce(), Text: text})
 }
 
 func (sh *draftSheet) addLine(l casefile.Line, text string, terms *authority.Terms) {
@@ -105,7 +105,7 @@ func (sh *draftSheet) addLine(l casefile.Line, text string, terms *authority.Ter
 	}
 	sh.Lines = append(sh.Lines, l)
 	text = fmt.Sprintf("□ %d. %s", sh.Number(len(sh.Lines)-1), text)
-	sh.Blocks = append(sh.Blocks, authority.Block{Salt: party.Nonce(), Text: text, Terms: terms})
+	sh.Blocks = append(sh.Blocks, authority.Block{Salt: local.Nonce(), Text: text, Terms: terms})
 }
 
 // addConsent adds the main line of a basis and, if it has sensitive fields, the line for those.
@@ -153,8 +153,8 @@ func isSensitive(catalogue []exchange.CatalogueItem, holder exchange.Dept, v exc
 
 // reportSheet returns a sheet for the API. Only a draft has what it takes to print and sign it.
 func (s *Service) reportSheet(r *casefile.Record, sh *casefile.Sheet) *cases.Sheet {
-	e := s.party.Engine
-	out := &cases.Sheet{Root: sh.Root, Ledger: s.party.Ledger.Origin()}
+	e := s.member.Engine
+	out := &cases.Sheet{Root: sh.Root, Ledger: s.member.Ledger.Origin()}
 	for i, l := range sh.Lines {
 		shown := cases.Line{Number: sh.Number(i), Kind: l.Kind, Provider: l.Provider, Recipient: l.Recipient,
 			State: l.State}

@@ -56,8 +56,8 @@ func sentBy(r *casefile.Record, call cases.Call, step string, n *casefile.Need) 
 }
 
 func (s *Service) batch(r *casefile.Record, call cases.Call, step string) (batch, error) {
-	e := s.party.Engine
-	b := batch{Batch: cases.Batch{For: call, Step: step, Ledger: s.party.Ledger.Origin(), Requester: r.Self}}
+	e := s.member.Engine
+	b := batch{Batch: cases.Batch{For: call, Step: step, Ledger: s.member.Ledger.Origin(), Requester: r.Self}}
 	tree := merkle.New(e)
 	for i := range r.Needs {
 		n := &r.Needs[i]
@@ -68,7 +68,7 @@ func (s *Service) batch(r *casefile.Record, call cases.Call, step string) (batch
 		if call == cases.ForRetry && !n.Requested() {
 			attempt++
 		}
-		salt, err := s.party.Keys.LocalTag("batch", fmt.Appendf(nil, "%s\x00%s\x00%s\x00%d",
+		salt, err := s.member.Keys.LocalTag("batch", fmt.Appendf(nil, "%s\x00%s\x00%s\x00%d",
 			r.ID, n.Party, n.ID, attempt))
 		if err != nil {
 			return b, err
@@ -138,8 +138,8 @@ func (s *Service) keepSignatures(r *casefile.Record, b batch, by cases.Staff, li
 			return casefile.Invalid(at+"/by", "the operator and the supervisor of this call each sign once",
 				"the signature is duplicated, or not from the operator or supervisor")
 		}
-		signer := s.party.OperatorProof(sig.By, sig.By == by.Supervisor)
-		message, err := b.ToSign(s.party.Engine, by, sig.By, sig.At)
+		signer := s.member.OperatorProof(sig.By, sig.By == by.Supervisor)
+		message, err := b.ToSign(s.member.Engine, by, sig.By, sig.At)
 		if err != nil {
 			return err
 		}
@@ -148,7 +148,7 @@ func (s *Service) keepSignatures(r *casefile.Record, b batch, by cases.Staff, li
 			return casefile.Invalid(at+"/value", "send DER, or r and s of 32 bytes each",
 				"this is not an SM2 signature")
 		}
-		if why := signer.Fault(s.party.Engine, message, s.party.Clock()); why != "" {
+		if why := signer.Fault(s.member.Engine, message, s.member.Clock()); why != "" {
 			return casefile.Invalid(at,
 				fmt.Sprintf("get the case again, and sign the batch for this %s in toSign with the key on "+
 					"the roster; see xinqiao manual integrate/cases", b.For), "the signature is invalid: %s", why)
@@ -201,7 +201,7 @@ func (s *Service) signRetry(ctx context.Context, r *casefile.Record, b batch, u 
 	case len(u.Retry) == 0 || len(started.Needs) == 0: // the call is a repetition
 		return nil
 	}
-	law, err := s.party.Law(ctx)
+	law, err := s.member.Law(ctx)
 	if err == nil {
 		err = s.checkStaff(ctx, &started, law, by, "")
 	}

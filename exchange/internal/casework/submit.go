@@ -22,7 +22,7 @@ import (
 func (s *Service) Submit(ctx context.Context, by cases.Caller, a cases.Application) (cases.Case, error) {
 	same := a
 	same.Signatures = nil // the officers may have signed again
-	digest, err := s.party.Keys.LocalTag("application", canon.MustMarshal(same))
+	digest, err := s.member.Keys.LocalTag("application", canon.MustMarshal(same))
 	if err != nil {
 		return cases.Case{}, err
 	}
@@ -65,7 +65,7 @@ func (s *Service) apply(ctx context.Context, r *casefile.Record, law profile.Pro
 			return under(fmt.Sprintf("/sheets/%d", i), err)
 		}
 	}
-	noteProofs(r, a.Sheets, s.party.Clock())
+	noteProofs(r, a.Sheets, s.member.Clock())
 	if err := s.confirmInAdvance(ctx, r, a.Names); err != nil {
 		return err
 	}
@@ -99,7 +99,7 @@ func (s *Service) admit(ctx context.Context, by cases.Caller, r *casefile.Record
 	if err := s.checkLead(ctx, r); err != nil {
 		return err
 	}
-	law, err := s.party.Law(ctx)
+	law, err := s.member.Law(ctx)
 	if err == nil {
 		err = s.apply(ctx, r, law, a)
 	}
@@ -132,15 +132,15 @@ func (s *Service) open(ctx context.Context, by cases.Caller, r *casefile.Record,
 	if r.NumberKey, err = s.store.UnusedNumber(r.Number); err != nil {
 		return err
 	}
-	r.State, r.Staff, r.Expires = cases.Open, casefile.Staff(a.Staff), s.cfg.KeptUntil(law, s.party.Clock()).Unix()
+	r.State, r.Staff, r.Expires = cases.Open, casefile.Staff(a.Staff), s.cfg.KeptUntil(law, s.member.Clock()).Unix()
 	if err := s.joint.Start(ctx, r); err != nil {
 		return err
 	}
-	if err := s.store.Save(r, s.party.Clock().Add(firstPause)); err != nil {
+	if err := s.store.Save(r, s.member.Clock().Add(firstPause)); err != nil {
 		return err
 	}
-	s.party.Log.Info("case opened", "system", by.System, "id", r.ID.String(), "matter", string(r.Matter.Matter))
-	s.party.Crash("case-after-store")
+	s.member.Log.Info("case opened", "system", by.System, "id", r.ID.String(), "matter", string(r.Matter.Matter))
+	s.member.Crash("case-after-store")
 	return nil
 }
 
@@ -203,7 +203,7 @@ func (s *Service) readConsents(ctx context.Context, r *casefile.Record, law prof
 			sh.Lines[i+1].State == casefile.LineAgreed {
 			numbers = append(numbers, i+2)
 		}
-		excerpt, err := authority.NewExcerpt(s.party.Engine, sh.Blocks, numbers...)
+		excerpt, err := authority.NewExcerpt(s.member.Engine, sh.Blocks, numbers...)
 		if err != nil {
 			return err
 		}
@@ -276,7 +276,7 @@ func otherUnit(pointer string) error {
 
 func (s *Service) consentOf(r *casefile.Record, law profile.Profile, b *casefile.Basis, excerpt authority.Excerpt,
 	signed cases.SignedSheet) (authority.Record, error) {
-	e, sh := s.party.Engine, r.Person(b.Party).Sheet
+	e, sh := s.member.Engine, r.Person(b.Party).Sheet
 	form := exchange.ConsentForm{Covered: excerpt.Covered(), NotBefore: time.Unix(r.Created, 0),
 		Notice: exchange.Notice{Template: authority.SheetTemplate, Version: sh.Version, Hash: sh.Root,
 			Lang: string(r.Lang)},
@@ -291,7 +291,7 @@ func (s *Service) consentOf(r *casefile.Record, law profile.Profile, b *casefile
 			ticked := slices.Contains(signed.Agreed, sh.Number(i))
 			excerpt.Choices = append(excerpt.Choices, sh.Blocks[i+1].Choice(e, ticked))
 		}
-		if id, _, err = s.party.Reader.OwnID(*form.Signature); err != nil {
+		if id, _, err = s.member.Reader.OwnID(*form.Signature); err != nil {
 			return authority.Record{}, casefile.Invalid("/signature",
 				"send the signer's certificate and those of its CAs, in DER",
 				"the certificate cannot be read: %v", err)
@@ -300,7 +300,7 @@ func (s *Service) consentOf(r *casefile.Record, law profile.Profile, b *casefile
 	if err != nil {
 		return authority.Record{}, err
 	}
-	consent, err := authority.FromConsent(id, b.Grantee, form, law, s.party.Clock())
+	consent, err := authority.FromConsent(id, b.Grantee, form, law, s.member.Clock())
 	if err != nil {
 		return consent, casefile.Invalid("", "see xinqiao manual integrate/cases for who can sign a sheet", "%v", err)
 	}
@@ -315,7 +315,7 @@ func (s *Service) operator(ctx context.Context, r *casefile.Record, o exchange.O
 		return t, casefile.Invalid("/operator", "name the officer who handles the case",
 			"operator is missing or malformed")
 	}
-	t, err = s.party.ActiveTicket(ctx, "casework.staff", "/operator", o, false)
+	t, err = s.member.ActiveTicket(ctx, "casework.staff", "/operator", o, false)
 	if err == nil && r.Unit != "" && t.Unit != r.Unit {
 		err = otherUnit("/operator")
 	}
@@ -334,7 +334,7 @@ func (s *Service) checkStaff(ctx context.Context, r *casefile.Record, law profil
 	if st.Supervisor == "" {
 		minor := casefile.Find(r.Needs, func(n *casefile.Need) bool {
 			return n.Requested() && r.Obtainer(n.ID) == r.Self && (step == "" || r.Spec(n.ID).Step == step) &&
-				policy.AgeOf(law, r.Person(n.Party).Subject, s.party.Clock()) != policy.Adult
+				policy.AgeOf(law, r.Person(n.Party).Subject, s.member.Clock()) != policy.Adult
 		})
 		if minor != nil {
 			return casefile.Invalid("/supervisor", "name the supervisor who approved it",
@@ -342,7 +342,7 @@ func (s *Service) checkStaff(ctx context.Context, r *casefile.Record, law profil
 		}
 		return nil
 	}
-	approver, err := s.party.ActiveTicket(ctx, op, "/supervisor", st.Supervisor, true)
+	approver, err := s.member.ActiveTicket(ctx, op, "/supervisor", st.Supervisor, true)
 	if err == nil && (approver.Role != policy.Supervisor || approver.SamePerson(ticket)) {
 		err = casefile.Invalid("/supervisor", "name another person, who has the role supervisor",
 			"this is not a supervisor")

@@ -65,7 +65,7 @@ func (s *Service) update(ctx context.Context, by cases.Caller, r *casefile.Recor
 // saveAndAdvance makes a caller's change durable before it acts on it.
 func (s *Service) saveAndAdvance(ctx context.Context, r *casefile.Record, by cases.Caller) (cases.Case, error) {
 	r.Pause = 0
-	if err := s.store.Save(r, s.party.Clock().Add(firstPause)); err != nil {
+	if err := s.store.Save(r, s.member.Clock().Add(firstPause)); err != nil {
 		return cases.Case{}, err
 	}
 	return s.advanceAndReport(ctx, r, by)

@@ -163,7 +163,7 @@ func (h *handmade) operators(t *testing.T) {
 // who has left, nor lets in who was never applied for.
 func (h *handmade) olderAdministrators(t *testing.T, before []byte) {
 	t.Helper()
-	old, err := governance.ReadStanding(before)
+	old, err := governance.ReadSnapshot(before)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -172,8 +172,8 @@ func (h *handmade) olderAdministrators(t *testing.T, before []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	lie := func(change func(s *governance.Standing, m *governance.StandingMember)) []string {
-		s, err := governance.ReadStanding(now)
+	lie := func(change func(s *governance.Snapshot, m *governance.SnapshotMember)) []string {
+		s, err := governance.ReadSnapshot(now)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -185,7 +185,7 @@ func (h *handmade) olderAdministrators(t *testing.T, before []byte) {
 		writeFile(t, filepath.Join(h.dir, "lie.json"), string(mustJSON(t, s)))
 		return []string{"member", "set", "minzheng", "--name", "other", "--standing", "lie.json", "--keyring", "authority/keys.xq", "--out", "order.xq"}
 	}
-	rolledBack := func(s *governance.Standing, m *governance.StandingMember) {
+	rolledBack := func(s *governance.Snapshot, m *governance.SnapshotMember) {
 		version := m.Version
 		*m, s.Signed = old.Member(demodata.Minzheng), old.Signed
 		m.Version = version
@@ -194,7 +194,7 @@ func (h *handmade) olderAdministrators(t *testing.T, before []byte) {
 	if out, err := h.try("member", "submit", "--config", "minzheng/node.yaml", "order.xq"); err == nil {
 		t.Errorf("the administrators of before are back: %s", out)
 	}
-	h.refused(cli.ExitFailed, append(lie(func(_ *governance.Standing, m *governance.StandingMember) { m.Active = false }), "--administrators", "new.yaml")...)
+	h.refused(cli.ExitFailed, append(lie(func(_ *governance.Snapshot, m *governance.SnapshotMember) { m.Active = false }), "--administrators", "new.yaml")...)
 	if m := h.standing().Member(demodata.Minzheng); m.Name == "other" || !slices.ContainsFunc(m.Administrators, func(a exchange.Administrator) bool { return a.ID == "owner-2" }) {
 		t.Errorf("the membership is now %+v", m)
 	}

@@ -29,8 +29,8 @@ import (
 func clusterWithMatters(t *testing.T, n *demo.Network, leads ...exchange.Dept) nodetest.Processes {
 	t.Helper()
 	for _, dept := range leads {
-		standing := governance.Standing{Origin: n.Origin, Rules: &governance.RuleStanding{}}
-		if err := n.Site(dept).SignMatters(standing, time.Now()); err != nil {
+		snapshot := governance.Snapshot{Origin: n.Origin, Rules: &governance.RuleSnapshot{}}
+		if err := n.Site(dept).SignMatters(snapshot, time.Now()); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -127,8 +127,8 @@ func giveOperatorKeys(t *testing.T, site demo.Site, ids ...exchange.Operator) ma
 			t.Fatal(err)
 		}
 	}
-	standing, err := governance.FoundingStanding(cfg.Genesis)
-	if err := errors.Join(err, site.SignRoster(cfg.Operators, standing, time.Now())); err != nil {
+	snapshot, err := governance.GenesisSnapshot(cfg.Genesis)
+	if err := errors.Join(err, site.SignRoster(cfg.Operators, snapshot, time.Now())); err != nil {
 		t.Fatal(err)
 	}
 	return files

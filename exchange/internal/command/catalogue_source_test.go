@@ -11,19 +11,19 @@ import (
 )
 
 // TestTwoSources: whoever reads catalogues sees that two departments are said to be the source of
-// the same data, also when the node that gives the standing does not say so.
+// the same data, also when the node that gives the snapshot does not say so.
 func TestTwoSources(t *testing.T) {
 	t.Parallel()
 	entry := func(holder, source exchange.Dept, item exchange.Item, title string, state governance.CatalogueState) governance.CatalogueEntry {
 		return governance.CatalogueEntry{CatalogueItem: exchange.CatalogueItem{Holder: holder, Source: source, Item: item, Title: title, Version: 1}, State: state}
 	}
-	standing := governance.Standing{Format: "xinqiao-standing/1", Catalogue: &governance.CatalogueStanding{Items: []governance.CatalogueEntry{
+	snapshot := governance.Snapshot{Format: "xinqiao-standing/1", Catalogue: &governance.CatalogueSnapshot{Items: []governance.CatalogueEntry{
 		entry("gongan", "gongan", "people/marriage", "婚姻登记信息", governance.ItemInForce),
 		entry("gongan", "minzheng", "people/divorce", "离婚登记信息", governance.ItemInForce),
 		entry("minzheng", "minzheng", "civil/marriage-record", "婚姻登记信息", governance.ItemInForce),
 		entry("minzheng", "minzheng", "civil/divorce-record", "离婚登记信息", governance.ItemInForce),
 		entry("renshe", "renshe", "work/marriage", "婚姻登记信息", governance.ItemObjected)}}}
-	raw, err := json.Marshal(standing)
+	raw, err := json.Marshal(snapshot)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,7 +20,7 @@ import (
 // completable has the shell complete, in all commands, what is one of a few words, and departments and
 // items as a node knows them. Anything else stays a file's name.
 func completable(root *cobra.Command) {
-	words, args := closedWords(), closedArgs()
+	words, args := flagValues(), closedArgs()
 	var walk func(cmd *cobra.Command)
 	walk = func(cmd *cobra.Command) {
 		path := strings.TrimPrefix(cmd.CommandPath(), root.Name()+" ")
@@ -74,8 +74,8 @@ func anyOf[T any](list ...T) offered {
 	return func(*cobra.Command) []string { return slices.Clone(words) }
 }
 
-// closedWords are what can follow a flag, in one command or in all.
-func closedWords() map[string]offered {
+// flagValues are what can follow a flag, in one command or in all.
+func flagValues() map[string]offered {
 	return map[string]offered{
 		"--output": anyOf("table", "json"), "--lang": anyOf("zh", "en"),
 		"--outcome": anyOf(exchange.Allowed, exchange.NoRecord, exchange.Refused),

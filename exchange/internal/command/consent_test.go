@@ -17,7 +17,7 @@ const ownConsentJSON = `{"provider": "minzheng", "subject": {"kind": "person", "
  "notice": NOTICE, "channel": "subject_key"}`
 
 func ownConsentForm() string {
-	notice, _ := json.Marshal(demo.Told())
+	notice, _ := json.Marshal(demo.ShownNotice())
 	return strings.NewReplacer("SUBJECT", demo.Wife().ID, "NOTICE", string(notice),
 		"UNTIL", time.Now().Add(72*time.Hour).In(time.FixedZone("", 8*60*60)).Format(time.RFC3339)).Replace(ownConsentJSON)
 }

@@ -183,7 +183,7 @@ func TestRealHosts(t *testing.T) {
 		"xinqiao member set renshe --name 人力社保局 --standing ../standing.json --keyring authority/keys.xq --out "+
 			"../order.xq"))
 	h.expect(h.script("renshe", "xinqiao member submit --config /etc/xinqiao/node.yaml ../order.xq"), "committed")
-	var s governance.Standing
+	var s governance.Snapshot
 	out := h.expect(h.script("renshe", "xinqiao member list --config /etc/xinqiao/node.yaml -o json"))
 	if err := json.Unmarshal([]byte(out), &s); err != nil || s.Member("minzheng").Vote != governance.Votes {
 		t.Errorf("minzheng after its move: %+v, %v", s.Member("minzheng"), err)

@@ -14,22 +14,22 @@ import (
 	"xinqiao/exchange/testkit/wait"
 )
 
-// standing takes the ledger's standing from a node into the file that the
+// standing takes the ledger's snapshot from a node into the file that the
 // authority is given.
-func (h *handmade) standing() governance.Standing {
+func (h *handmade) standing() governance.Snapshot {
 	h.t.Helper()
 	out := h.run("member", "list", "--config", "minzheng/node.yaml", "-o", "json")
 	if err := os.WriteFile(filepath.Join(h.dir, "standing.json"), []byte(out), 0o600); err != nil {
 		h.t.Fatal(err)
 	}
-	s, err := governance.ReadStanding([]byte(out))
+	s, err := governance.ReadSnapshot([]byte(out))
 	if err != nil {
 		h.t.Fatal(err)
 	}
 	return s
 }
 
-// sign has the authority sign an order on the standing that it was given last.
+// sign has the authority sign an order on the snapshot that it was given last.
 func (h *handmade) sign(verb string, dept exchange.Dept, args ...string) error {
 	h.t.Helper()
 	_, err := h.try(append([]string{"member", verb, string(dept), "--standing", "standing.json", "--keyring", "authority/keys.xq", "--out", "order.xq"}, args...)...)

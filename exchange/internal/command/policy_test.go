@@ -79,12 +79,12 @@ func TestPolicyCommands(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &can); err != nil || code != 0 || len(can) != 31 {
 		t.Errorf("exit %d, %v, %d accesses", code, err, len(can))
 	}
-	standing, err := governance.FoundingStanding(filepath.Join(n.Dir, pki.GenesisFile))
+	snapshot, err := governance.GenesisSnapshot(filepath.Join(n.Dir, pki.GenesisFile))
 	if err != nil {
 		t.Fatal(err)
 	}
 	stood, next := filepath.Join(t.TempDir(), "standing.json"), draft("spouse_name: value", "spouse_name: mask")
-	writeFile(t, stood, string(mustJSON(t, standing)))
+	writeFile(t, stood, string(mustJSON(t, snapshot)))
 	out, code = policy("sign", "--config", config, "--standing", stood, "--lang", "en", next)
 	if code != 0 || !strings.Contains(out, "version 2") || !strings.Contains(out, "spouse_name mask") || !strings.Contains(out, "-- what changes") {
 		t.Errorf("what would be signed: exit %d: %s", code, out)
@@ -101,16 +101,16 @@ func TestPolicyCommands(t *testing.T) {
 	if out, code := policy("sign", "--config", config, "--standing", stood, restrictions); code != 0 || !strings.Contains(out, "\n+ # one more line\n") {
 		t.Errorf("what changes in the restrictions: exit %d: %s", code, out)
 	}
-	far := standing
-	far.Rules = &governance.RuleStanding{Baseline: standing.Rules.Baseline, Bundles: map[rule.Kind]governance.HeldBundle{rule.KindRules: {Serial: 999}}}
+	far := snapshot
+	far.Rules = &governance.RuleSnapshot{Baseline: snapshot.Rules.Baseline, Bundles: map[rule.Kind]governance.HeldBundle{rule.KindRules: {Serial: 999}}}
 	writeFile(t, stood, string(mustJSON(t, far)))
 	if out, code := policy("sign", "--config", config, "--standing", stood, next); code != 0 || !strings.Contains(out, "WARNING") || !strings.Contains(out, "1000") {
 		t.Errorf("a version far ahead: exit %d: %s", code, out)
 	}
-	for i := range standing.Members { // others are told to sign for it
-		standing.Members[i].Administrators = standing.Members[(i+1)%len(standing.Members)].Administrators
+	for i := range snapshot.Members { // others are told to sign for it
+		snapshot.Members[i].Administrators = snapshot.Members[(i+1)%len(snapshot.Members)].Administrators
 	}
-	writeFile(t, stood, string(mustJSON(t, standing)))
+	writeFile(t, stood, string(mustJSON(t, snapshot)))
 	if out, code := policy("sign", "--config", config, "--standing", stood, next); code != cli.ExitUnverified {
 		t.Errorf("administrators whom the authority has not admitted: exit %d: %s", code, out)
 	}

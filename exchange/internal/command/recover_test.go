@@ -79,13 +79,13 @@ func (p *people) sign(args ...string) (string, int) {
 	return p.run(append(args, "--keyring", filepath.Join(dir, "keys.xq"), "--passphrase-file", filepath.Join(dir, "passphrase"))...)
 }
 
-// standing takes a node's standing once it knows no leader, or at once.
+// standing takes a node's snapshot once it knows no leader, or at once.
 func (p *people) standing(dept exchange.Dept, leaderless bool) string {
 	p.t.Helper()
 	path := filepath.Join(p.d, string(dept)+".json")
 	wait.For(p.t, string(dept)+" has no leader", func() error {
 		out := p.must("member", "list", "--config", p.config(dept), "-o", "json")
-		s, err := governance.ReadStanding([]byte(out))
+		s, err := governance.ReadSnapshot([]byte(out))
 		if err != nil {
 			p.t.Fatal(err)
 		}
@@ -98,18 +98,18 @@ func (p *people) standing(dept exchange.Dept, leaderless bool) string {
 	return path
 }
 
-// forge signs changes on a standing with any key, as of any time.
-func (p *people) forge(standing string, key ledger.Signer, at time.Time, change func(*governance.Standing, []ledger.FactChange)) string {
+// forge signs changes on a snapshot with any key, as of any time.
+func (p *people) forge(standing string, key ledger.Signer, at time.Time, change func(*governance.Snapshot, []ledger.FactChange)) string {
 	p.t.Helper()
 	b, err := os.ReadFile(standing)
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	s, err := governance.ReadStanding(b)
+	s, err := governance.ReadSnapshot(b)
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	s, changes, err := governance.RecoveryOf([]governance.Standing{s}, governance.Lost{Voters: []exchange.Dept{demodata.Minzheng, demodata.Gongan}, Reason: "forged"})
+	s, changes, err := governance.RecoveryOf([]governance.Snapshot{s}, governance.Lost{Voters: []exchange.Dept{demodata.Minzheng, demodata.Gongan}, Reason: "forged"})
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -124,8 +124,8 @@ func (p *people) forge(standing string, key ledger.Signer, at time.Time, change 
 }
 
 // edit changes the recovery that is signed.
-func edit(t *testing.T, f func(*ledger.Recovery)) func(*governance.Standing, []ledger.FactChange) {
-	return func(_ *governance.Standing, changes []ledger.FactChange) {
+func edit(t *testing.T, f func(*ledger.Recovery)) func(*governance.Snapshot, []ledger.FactChange) {
+	return func(_ *governance.Snapshot, changes []ledger.FactChange) {
 		r, err := ledger.DecodeRecovery(changes[0].Content)
 		if err != nil {
 			t.Fatal(err)
@@ -240,13 +240,13 @@ func TestRecoverLostMajority(t *testing.T) {
 func (p *people) refusedRecoveries(standing string) {
 	t := p.t
 	own, stranger := p.authorityKeys(), p.memberKeys(demodata.Zhujian)
-	none := func(*governance.Standing, []ledger.FactChange) {}
+	none := func(*governance.Snapshot, []ledger.FactChange) {}
 	for _, c := range []struct {
 		what, order string
 		code        int
 	}{
 		{"signed by the department itself", p.forge(standing, stranger, time.Now(), none), cli.ExitUnverified},
-		{"for another ledger", p.forge(standing, own, time.Now(), func(s *governance.Standing,
+		{"for another ledger", p.forge(standing, own, time.Now(), func(s *governance.Snapshot,
 			_ []ledger.FactChange) {
 			s.Origin = "evil.example/ledger"
 		}), cli.ExitUnverified},
@@ -254,7 +254,7 @@ func (p *people) refusedRecoveries(standing string) {
 			func(r *ledger.Recovery) { r.Node = demodata.Renshe })), cli.ExitUnverified},
 		{"too old", p.forge(standing, own, time.Now().Add(-11*time.Minute), none), cli.ExitUnverified},
 		{"of the future", p.forge(standing, own, time.Now().Add(11*time.Minute), none), cli.ExitUnverified},
-		{"after another order", p.forge(standing, own, time.Now(), func(s *governance.Standing,
+		{"after another order", p.forge(standing, own, time.Now(), func(s *governance.Snapshot,
 			_ []ledger.FactChange) {
 			s.Seq++
 		}), cli.ExitUnverified},
@@ -265,7 +265,7 @@ func (p *people) refusedRecoveries(standing string) {
 		{"although somebody lost answers", p.forge(standing, own, time.Now(), edit(t,
 			func(r *ledger.Recovery) { r.Lost = []exchange.Dept{demodata.Gongan, demodata.Weijian} })), cli.ExitDenied},
 		{"no order at all", standing, cli.ExitUnverified},
-		{"another order", p.forge(standing, own, time.Now(), func(_ *governance.Standing,
+		{"another order", p.forge(standing, own, time.Now(), func(_ *governance.Snapshot,
 			c []ledger.FactChange) {
 			slices.Reverse(c)
 		}), cli.ExitUnverified},
@@ -334,7 +334,7 @@ func (p *people) returns(ctx context.Context, dept exchange.Dept) {
 	}
 	p.must("member", "submit", "--config", p.config(demodata.Zhujian), "order.xq")
 	wait.Until(t, string(dept)+" votes", func() bool {
-		var s governance.Standing
+		var s governance.Snapshot
 		if err := json.Unmarshal([]byte(p.must("member", "list", "--config", p.config(demodata.Zhujian), "-o", "json")), &s); err != nil {
 			t.Fatal(err)
 		}

@@ -32,11 +32,11 @@ func (h *handmade) share(dept exchange.Dept, args ...string) (s governance.Share
 }
 
 // sharing is standing with the share requests and emergencies.
-func (h *handmade) sharing() governance.Standing {
+func (h *handmade) sharing() governance.Snapshot {
 	h.t.Helper()
 	text := h.run("share", "standing", "--config", "minzheng/node.yaml")
 	writeFile(h.t, filepath.Join(h.dir, "standing.json"), text)
-	s, err := governance.ReadStanding([]byte(text))
+	s, err := governance.ReadSnapshot([]byte(text))
 	if err != nil {
 		h.t.Fatal(err)
 	}
@@ -97,7 +97,7 @@ func TestShareByHand(t *testing.T) {
 
 	h.sharing()
 	h.run("share", "suspend", id, "--text", "用途不符", "--article", "第二十七条", "--standing", "standing.json", "--keyring", "authority/keys.xq", "--out", "order.xq")
-	h.run("member", "submit", "--config", "minzheng/node.yaml", "order.xq") // where the standing is read next
+	h.run("member", "submit", "--config", "minzheng/node.yaml", "order.xq") // where the snapshot is read next
 	h.sharing()
 	var after []governance.ShareInfo
 	if err := json.Unmarshal([]byte(h.run("share", "list", "--standing", "standing.json", "-o", "json")), &after); err != nil {

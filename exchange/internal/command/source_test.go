@@ -47,7 +47,7 @@ func askStatus(t *testing.T, c nodetest.Processes, id, name string) exchange.Ans
 		Covered: exchange.Covered{Provider: q.Holder, Subject: q.Subject, Matter: q.Matter, Case: "住建[2026]12号",
 			Purposes: []exchange.Purpose{q.Purpose}, NotAfter: time.Now().Add(time.Hour), MaxReads: 1,
 			Views: []exchange.ItemView{{Item: q.Item, View: view}}},
-		Channel: "window", Notice: demo.Told(), Evidence: demo.NewScan(),
+		Channel: "window", Notice: demo.ShownNotice(), Evidence: demo.NewScan(),
 		Officers: []exchange.Operator{"op-0417", "op-0502"}})
 	if err != nil {
 		t.Fatal(err)

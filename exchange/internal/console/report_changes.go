@@ -48,7 +48,7 @@ func periodBefore(r *web.Request, m view.Period) view.Period {
 
 // changeFinding compares a month with the one before.
 func (c *pages) changeFinding(r *web.Request, m reportMonth) (web.Finding, error) {
-	finding := web.Finding{Check: "changes", Sentence: web.Say(r.T("finding.changes.unchecked"))}
+	finding := web.Finding{Check: "changes", Sentence: web.Sentencef(r.T("finding.changes.unchecked"))}
 	previous := periodBefore(r, m.Period)
 	q := exchange.LedgerQuery{Party: r.Self, Kind: "access", From: previous.From, To: previous.To}
 	before, err := c.Ledger.Count(r.Context(), q)
@@ -84,7 +84,7 @@ func (c *pages) changeFinding(r *web.Request, m reportMonth) (web.Finding, error
 	}
 	for _, ch := range changes[:min(len(changes), view.MaxFigures)] {
 		text := r.T("finding.changes.one", ch.what, ch.before, ch.now)
-		finding.Details = append(finding.Details, web.Say(text, ch.links(r, m.Period, previous)...))
+		finding.Details = append(finding.Details, web.Sentencef(text, ch.links(r, m.Period, previous)...))
 	}
 	finding.Hint = changesHint(r, len(changes)-len(finding.Details), detailed)
 	return finding, nil

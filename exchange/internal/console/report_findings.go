@@ -39,7 +39,7 @@ func noCaseFinding(r *web.Request, m reportMonth) web.Finding {
 	switch {
 	case m.usage.NoCase > 0:
 		finding.Status = web.Found
-		finding.Sentence = web.Say(r.T("finding.no_case.found", m.usage.NoCase, requests.Count),
+		finding.Sentence = web.Sentencef(r.T("finding.no_case.found", m.usage.NoCase, requests.Count),
 			accessLink(r, "finding.link.no_case", m.usage.NoCase, own.With("cases", view.NoCase)), requests)
 		finding.Details, finding.Hint = noCaseOperators(r, m)
 	case !m.complete || m.counts.Total() > 0 && m.withoutDetail() == m.counts.Total():
@@ -49,7 +49,7 @@ func noCaseFinding(r *web.Request, m reportMonth) web.Finding {
 		finding.Text = r.T("finding.no_case.no_requests")
 	default:
 		finding.Status = web.Clear
-		finding.Sentence = web.Say(r.T("finding.no_case.none"), requests)
+		finding.Sentence = web.Sentencef(r.T("finding.no_case.none"), requests)
 		if n := m.withoutDetail(); n > 0 {
 			finding.Hint = r.T("finding.without_detail", n)
 		}
@@ -68,7 +68,7 @@ func noCaseOperators(r *web.Request, m reportMonth) (list []web.Sentence, hint s
 		text := r.T("finding.no_case.operator", r.OperatorName("", a.Operator), a.NoCase, a.Total())
 		without := accessLink(r, "finding.link.no_case", a.NoCase, own.With("cases", view.NoCase))
 		all := accessLink(r, "finding.link.all", a.Total(), own)
-		list = append(list, web.Say(text, without, all, compareLink(r, own)))
+		list = append(list, web.Sentencef(text, without, all, compareLink(r, own)))
 	}
 	hint = r.T("finding.no_case.hint")
 	if more := len(operators) - len(list); more > 0 {

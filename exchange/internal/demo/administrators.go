@@ -58,7 +58,7 @@ func (s Site) Suspend(ctx context.Context, c *http.Client, role exchange.AdminRo
 }
 
 // administrators makes the keys of a site's people.
-func (f *founder) administrators(dir string) (list []exchange.Administrator, err error) {
+func (f *bootstrapper) administrators(dir string) (list []exchange.Administrator, err error) {
 	for _, role := range administering {
 		keys, err := f.newKeys(filepath.Join(dir, string(role)))
 		if err != nil {
@@ -74,9 +74,9 @@ func (f *founder) administrators(dir string) (list []exchange.Administrator, err
 
 // SignRules has the owner and the security administrator sign what has changed in the
 // site's rules, one after the other, as xinqiao policy sign --bring-back does.
-func (s Site) SignRules(standing governance.Standing, now time.Time) error {
+func (s Site) SignRules(snapshot governance.Snapshot, now time.Time) error {
 	return s.sign(func(keys *keyring.Keyring) error {
-		list, err := governance.Signings(gm.Emmansun(), s.Dept, filepath.Join(filepath.Dir(s.Config), "rules"), standing, now, now.Add(year))
+		list, err := governance.Signings(gm.Emmansun(), s.Dept, filepath.Join(filepath.Dir(s.Config), "rules"), snapshot, now, now.Add(year))
 		for i := range list {
 			list[i].ConfirmRevived()
 			err = errors.Join(err, list[i].Sign(keys))
@@ -87,7 +87,7 @@ func (s Site) SignRules(standing governance.Standing, now time.Time) error {
 
 // SignRoster has them sign who may ask, as xinqiao roster sign --bring-back does; nil operators are those
 // of the site's configuration.
-func (s Site) SignRoster(operators []host.Operator, standing governance.Standing, now time.Time) error {
+func (s Site) SignRoster(operators []host.Operator, snapshot governance.Snapshot, now time.Time) error {
 	c, err := host.Load(s.Config)
 	if err != nil {
 		return err
@@ -96,7 +96,7 @@ func (s Site) SignRoster(operators []host.Operator, standing governance.Standing
 		c.Operators = operators
 	}
 	return s.sign(func(keys *keyring.Keyring) error {
-		next, err := host.NextRoster(gm.Emmansun(), c, standing, now, now.Add(year))
+		next, err := host.NextRoster(gm.Emmansun(), c, snapshot, now, now.Add(year))
 		if err != nil || next == nil {
 			return err
 		}

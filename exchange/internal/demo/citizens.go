@@ -16,7 +16,7 @@ import (
 const citizens = "citizens"
 
 // makeCitizens plays a licensed CA that certifies people's own keys.
-func (f *founder) makeCitizens() error {
+func (f *bootstrapper) makeCitizens() error {
 	caKey, err := gm.GenerateKey(rand.Reader)
 	if err != nil {
 		return err
@@ -46,7 +46,7 @@ func (f *founder) makeCitizens() error {
 }
 
 // certifiers is the part of the baseline that names the CA.
-func (f *founder) certifiers() string {
+func (f *bootstrapper) certifiers() string {
 	return fmt.Sprintf("certifiers:\n  - {code: demo-citizens, zh: 演示公民证书, en: Demo citizens' CA, root: %x}\n", f.certifier)
 }
 

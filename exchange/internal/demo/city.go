@@ -23,7 +23,7 @@ func SetupCity(dir, engine string, now time.Time, people *Population, nodes, wit
 			Name: fmt.Sprintf("部门%02d", i), NameEN: fmt.Sprintf("Department %02d", i),
 			USCC: demodata.SyntheticUSCC(fmt.Sprintf("11990100MB1A001%02d", i))})
 	}
-	f := founder{now: now, people: people, depts: depts}
+	f := bootstrapper{now: now, people: people, depts: depts}
 	for i := 0; witnesses < nodes && i < witnesses; i++ {
 		f.witnesses = append(f.witnesses, depts[i].Dept)
 	}

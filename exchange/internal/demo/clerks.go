@@ -34,7 +34,7 @@ func handlers() []host.Operator {
 }
 
 // enrolClerks adds the staff of a department with a counter to its configuration, and makes their keys.
-func (f *founder) enrolClerks(cfg *host.Config, dir string) error {
+func (f *bootstrapper) enrolClerks(cfg *host.Config, dir string) error {
 	if !f.counters || cfg.Department != demodata.Zhujian && cfg.Department != centre {
 		return nil
 	}
@@ -50,7 +50,7 @@ func (f *founder) enrolClerks(cfg *host.Config, dir string) error {
 }
 
 // makeOperatorKey writes an operator's keyring and public key in the department's directory.
-func (f *founder) makeOperatorKey(o host.Operator, dir string) error {
+func (f *bootstrapper) makeOperatorKey(o host.Operator, dir string) error {
 	keys, err := f.newKeys(filepath.Join(dir, string(o.ID)))
 	if err != nil {
 		return err

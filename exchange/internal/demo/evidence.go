@@ -30,7 +30,7 @@ func (s *story) prove(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("%s exports evidence of #%d (allowed) and #%d (denied) for offline verification",
+	s.print("%s exports evidence of #%d (allowed) and #%d (denied) for offline verification",
 		exporter, index, s.denied.Receipt.Index)
 	if err := s.verifyFile("evidence.zip", file, ""); err != nil {
 		return err
@@ -43,7 +43,7 @@ func (s *story) prove(ctx context.Context) error {
 	if err := errors.Join(err, keys.Close()); err != nil {
 		return fmt.Errorf("forge the evidence: %w", err)
 	}
-	s.say("%s forges the evidence: it changes #%d from allowed to denied, re-signs the manifest and rebuilds the ZIP",
+	s.print("%s forges the evidence: it changes #%d from allowed to denied, re-signs the manifest and rebuilds the ZIP",
 		exporter, index)
 	return s.verifyFile("evidence-tampered.zip", forged, verify.ReasonInclusion)
 }

@@ -138,7 +138,7 @@ func (s *story) makeHistory(ctx context.Context) (err error) {
 		}
 		rest = rest[n:]
 	}
-	s.say("%d days of synthetic history are recorded: %d requests, whose case numbers start with SYNTHETIC",
+	s.print("%d days of synthetic history are recorded: %d requests, whose case numbers start with SYNTHETIC",
 		int(s.start.Sub(s.founded).Hours()/24), h.requests.Load())
 	return nil
 }
@@ -178,7 +178,7 @@ type routineUse struct {
 }
 
 func routineUses() (uses []routineUse, err error) {
-	rules, err := Rules()
+	rules, err := rules()
 	for _, r := range rules {
 		if !slices.Contains(r.Basis, exchange.BasisStatutoryDuty) || len(r.Params) > 0 {
 			continue

@@ -141,7 +141,7 @@ func (s *story) wrongName(ctx context.Context) error {
 	if c.Parties[0].NameCheck.State != cases.NameDiffers {
 		return fmt.Errorf("the case with a wrong name has not stopped: %+v", c.Needs)
 	}
-	s.say("Somebody applies for housing with the number of %s and another name.\n"+
+	s.print("Somebody applies for housing with the number of %s and another name.\n"+
 		"The name does not match, so the case stops. She can see this in the citizen portal", WifeName)
 	return nil
 }

@@ -175,7 +175,7 @@ func (s *story) buildSite(ctx context.Context) error {
 	if err := s.awaitFigures(ctx, public.MaterialsSpared, public.Satisfaction); err != nil {
 		return err
 	}
-	s.say("The public site is built from the ledger:")
+	s.print("The public site is built from the ledger:")
 	_, err := s.command(ctx, centre, "public", "build", "--out", siteDir)
 	return err
 }

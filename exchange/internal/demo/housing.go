@@ -55,7 +55,7 @@ func (s *story) apply(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("%s and %s apply for public rental housing. API call 1 returns their consent sheets (%d and %d items)",
+	s.print("%s and %s apply for public rental housing. API call 1 returns their consent sheets (%d and %d items)",
 		WifeName, HusbandName, len(draft.Parties[0].Sheet.Lines), len(draft.Parties[1].Sheet.Lines))
 	c, err := counter.SubmitCase(ctx, SignOnPaper(draft))
 	if err != nil {
@@ -72,7 +72,7 @@ func (s *story) apply(ctx context.Context) error {
 			holders[n.Holder] = true
 		}
 	}
-	s.say("Each signs once. API call 2 gets %d materials from %d other departments, and the case is ready. For %s:",
+	s.print("Each signs once. API call 2 gets %d materials from %d other departments, and the case is ready. For %s:",
 		fetched, len(holders), WifeName)
 	for _, n := range c.Needs {
 		if a := n.Answer; a != nil && n.Party == "applicant" {

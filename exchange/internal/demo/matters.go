@@ -40,10 +40,10 @@ func writeMatters(dept exchange.Dept, rules string) error {
 }
 
 // SignMatters has the owner and the security administrator sign the site's matters, as xinqiao matter sign does.
-func (s Site) SignMatters(standing governance.Standing, now time.Time) error {
+func (s Site) SignMatters(snapshot governance.Snapshot, now time.Time) error {
 	rules := filepath.Join(filepath.Dir(s.Config), "rules")
 	return s.sign(func(keys *keyring.Keyring) error {
-		next, err := governance.MatterSigning(gm.Emmansun(), s.Dept, rules, standing, now, now.Add(year))
+		next, err := governance.MatterSigning(gm.Emmansun(), s.Dept, rules, snapshot, now, now.Add(year))
 		if err != nil || next == nil {
 			return err
 		}

@@ -44,7 +44,7 @@ func (s *story) snoop(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("Housing operator %s cites a statutory duty to look up %d people in one case.\n"+
+	s.print("Housing operator %s cites a statutory duty to look up %d people in one case.\n"+
 		"The rules permit each request, but the node raises a flag: %s",
 		snooper, victims, flag.Rule)
 	return nil

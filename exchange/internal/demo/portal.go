@@ -25,7 +25,7 @@ func (s *story) listAccesses(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("%s logs in to the citizen portal at %s and downloads the list of accesses to her data",
+	s.print("%s logs in to the citizen portal at %s and downloads the list of accesses to her data",
 		WifeName, s.cluster.Portal)
 	return s.verifyFile("my-accesses.zip", file, "")
 }

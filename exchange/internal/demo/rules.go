@@ -19,22 +19,22 @@ import (
 //go:embed rules
 var ruleFiles embed.FS
 
-// Rules returns every holder's shipped rules.
-func Rules() ([]policy.Rule, error) {
-	words := rule.Vocabulary{}
+// rules returns every holder's shipped rules.
+func rules() ([]policy.Rule, error) {
+	vocabulary := rule.Vocabulary{}
 	for _, d := range demodata.Departments() {
-		words.Depts = append(words.Depts, policy.Term{Code: string(d.Dept), ZH: d.Name, EN: d.NameEN})
-		words.Items = append(words.Items, demodata.Catalogue(d.Dept)...)
+		vocabulary.Depts = append(vocabulary.Depts, policy.Term{Code: string(d.Dept), ZH: d.Name, EN: d.NameEN})
+		vocabulary.Items = append(vocabulary.Items, demodata.Catalogue(d.Dept)...)
 	}
 	raw, err := ruleFiles.ReadFile("rules/" + rule.BaselineFile)
 	if err != nil {
 		return nil, err
 	}
-	baseline, err := rule.ParseBaseline(rule.BaselineFile, raw, words)
+	baseline, err := rule.ParseBaseline(rule.BaselineFile, raw, vocabulary)
 	if err != nil {
 		return nil, err
 	}
-	words = words.WithBaseline(baseline)
+	vocabulary = vocabulary.WithBaseline(baseline)
 	var all []policy.Rule
 	for _, d := range demodata.Departments() {
 		files, err := filesOf(d.Dept)
@@ -42,9 +42,9 @@ func Rules() ([]policy.Rule, error) {
 			return nil, err
 		}
 		delete(files, rule.RestrictionsFile)
-		own := words
+		own := vocabulary
 		own.Items = append(demodata.Catalogue(d.Dept),
-			words.Items...) // several departments hold deposits under one name
+			vocabulary.Items...) // several departments hold deposits under one name
 		bundle, err := rule.ParseBundle(files, own)
 		if err != nil {
 			return nil, fmt.Errorf("rules of %s: %w", d.Dept, err)

@@ -108,7 +108,7 @@ func Sandbox(ctx context.Context, o Options) (err error) {
 		return nil
 	}
 	site := s.cluster.Site(demodata.Zhujian)
-	s.say("Each consent permits %d reads. Press Ctrl-C to stop.", ReadsPerConsent)
+	s.print("Each consent permits %d reads. Press Ctrl-C to stop.", ReadsPerConsent)
 	fmt.Fprintf(s.Out, "\n%s/docs\n%s ask %s --node %s --ca %s --token-file %s\n", site.URL, s.Exe, s.path(trials(people)[0].name+".json"),
 		site.URL, s.path("web-ca.pem"), filepath.Join(filepath.Dir(site.Config), "token"))
 	if err := s.showEndpoints(people); err != nil {
@@ -162,7 +162,7 @@ func (s *story) try(ctx context.Context, t trial) error {
 	if got != t.want {
 		return fmt.Errorf("got %s %v, want %s", got, a.Reasons, t.want)
 	}
-	s.say("%s → %s   %s", s.path(t.name+".json"), got, t.caption.In(lang.Of(s.Lang)))
+	s.print("%s → %s   %s", s.path(t.name+".json"), got, t.caption.In(lang.Of(s.Lang)))
 	return nil
 }
 

@@ -103,7 +103,7 @@ func (s *story) tryEndpoint(ctx context.Context, sample endpointSample) error {
 		text, _ := io.ReadAll(response.Body) // it only adds to the error
 		return fmt.Errorf("got %s, want %s: %s", got, sample.want, text)
 	}
-	s.say("%s → %s   endpoint %s", s.path(sample.file), got, sample.endpoint.Name)
+	s.print("%s → %s   endpoint %s", s.path(sample.file), got, sample.endpoint.Name)
 	return nil
 }
 

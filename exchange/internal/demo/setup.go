@@ -98,12 +98,12 @@ func Setup(dir, engine string, now time.Time) (*Network, error) {
 	if err != nil {
 		return nil, err
 	}
-	n, err := setup(dir, engine, founder{now: now, people: people, depts: demodata.Departments(), counters: true})
+	n, err := setup(dir, engine, bootstrapper{now: now, people: people, depts: demodata.Departments(), counters: true})
 	if err != nil {
 		return nil, err
 	}
 	for _, s := range n.Sites {
-		if err := s.SignMatters(governance.Standing{Origin: n.Origin, Rules: &governance.RuleStanding{}},
+		if err := s.SignMatters(governance.Snapshot{Origin: n.Origin, Rules: &governance.RuleSnapshot{}},
 			now); err != nil {
 			return nil, fmt.Errorf("sign the matters of %s: %w", s.Dept, err)
 		}
@@ -113,17 +113,17 @@ func Setup(dir, engine string, now time.Time) (*Network, error) {
 
 // SetupFor is Setup with other people, or other records of them. It leaves the matters unsigned, and enrols no clerks.
 func SetupFor(dir, engine string, now time.Time, people *Population) (*Network, error) {
-	return setup(dir, engine, founder{now: now, people: people, depts: demodata.Departments()})
+	return setup(dir, engine, bootstrapper{now: now, people: people, depts: demodata.Departments()})
 }
 
-func setup(dir, engine string, f founder) (*Network, error) {
+func setup(dir, engine string, f bootstrapper) (*Network, error) {
 	e, _, err := gm.ByName(engine)
 	if err != nil {
 		return nil, err
 	}
 	n := &Network{Dir: dir, Origin: "demo.xinqiao.example/ledger"}
 	f.n, f.engine, f.name = n, e, engine
-	for _, step := range []func() error{f.makeCA, f.makeAuthority, f.makeCitizens, f.makeSites, f.found} {
+	for _, step := range []func() error{f.makeCA, f.makeAuthority, f.makeCitizens, f.makeSites, f.bootstrap} {
 		if err := step(); err != nil {
 			return nil, fmt.Errorf("set up the demo network: %w", err)
 		}
@@ -131,8 +131,8 @@ func setup(dir, engine string, f founder) (*Network, error) {
 	return n, nil
 }
 
-// founder holds what is needed only while the network is founded.
-type founder struct {
+// bootstrapper holds what is needed only while the network is founded.
+type bootstrapper struct {
 	n         *Network
 	engine    gm.Engine
 	name      string
@@ -152,14 +152,14 @@ type founder struct {
 	certifier gm.Digest // the root of the citizens' CA
 }
 
-func (f *founder) path(parts ...string) string {
+func (f *bootstrapper) path(parts ...string) string {
 	return filepath.Join(append([]string{f.n.Dir}, parts...)...)
 }
 
 // newKeys makes a keyring with a random passphrase beside it: demo keys guard
 // nothing. A real node's passphrase comes from its administrator. The passphrase
 // has 130 random bits, so stretching it costs time and gains nothing.
-func (f *founder) newKeys(dir string) (*keyring.Keyring, error) {
+func (f *bootstrapper) newKeys(dir string) (*keyring.Keyring, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -171,7 +171,7 @@ func (f *founder) newKeys(dir string) (*keyring.Keyring, error) {
 		keyring.First{At: f.now, Cost: keyring.Cost{Time: 1, MemoryKiB: 8, Threads: 1}})
 }
 
-func (f *founder) makeCA() error {
+func (f *bootstrapper) makeCA() error {
 	keys, err := f.newKeys(f.path("ca"))
 	if err != nil {
 		return err
@@ -202,7 +202,7 @@ func writeAll(files map[string]file) error {
 }
 
 // issue makes both certificates for a department's keys.
-func (f *founder) issue(dept exchange.Dept, k *keyring.Keyring) (sign, enc []byte, err error) {
+func (f *bootstrapper) issue(dept exchange.Dept, k *keyring.Keyring) (sign, enc []byte, err error) {
 	r := cert.Request{Dept: string(dept), Usage: cert.Signing, Key: k.SignPublic(), Hosts: []string{"127.0.0.1"},
 		Lifetime: year}
 	if sign, err = f.ca.Issue(r, f.now); err != nil {
@@ -213,7 +213,7 @@ func (f *founder) issue(dept exchange.Dept, k *keyring.Keyring) (sign, enc []byt
 	return sign, enc, err
 }
 
-func (f *founder) makeAuthority() (err error) {
+func (f *bootstrapper) makeAuthority() (err error) {
 	if f.authority, err = f.newKeys(f.path("authority")); err != nil {
 		return err
 	}
@@ -224,7 +224,7 @@ func (f *founder) makeAuthority() (err error) {
 }
 
 // makeSites makes every department's directory, two at a time.
-func (f *founder) makeSites() (err error) {
+func (f *bootstrapper) makeSites() (err error) {
 	depts := f.depts
 	claimed, err := loopback.Claim(3*len(depts) + 1)
 	if err != nil {
@@ -247,7 +247,7 @@ func (f *founder) makeSites() (err error) {
 	return nil
 }
 
-func (f *founder) makeSite(d demodata.Department, ports []string) (Site, governance.Admission, int, error) {
+func (f *bootstrapper) makeSite(d demodata.Department, ports []string) (Site, governance.Admission, int, error) {
 	fail := func(err error) (Site, governance.Admission, int, error) {
 		return Site{}, governance.Admission{}, 0, err
 	}
@@ -305,7 +305,7 @@ func (f *founder) makeSite(d demodata.Department, ports []string) (Site, governa
 	if err != nil {
 		return fail(err)
 	}
-	founding := governance.Standing{Origin: f.n.Origin, Rules: &governance.RuleStanding{}}
+	founding := governance.Snapshot{Origin: f.n.Origin, Rules: &governance.RuleSnapshot{}}
 	if err := errors.Join(site.SignRules(founding, f.now), site.SignRoster(nil, founding, f.now)); err != nil {
 		return fail(err)
 	}
@@ -323,7 +323,7 @@ func createData(config string) error {
 	return maintain.CreateData(context.Background(), cfg, host.Options{Log: slog.New(slog.DiscardHandler)})
 }
 
-func (f *founder) config(dept exchange.Dept, ports []string, token string) host.Config {
+func (f *bootstrapper) config(dept exchange.Dept, ports []string, token string) host.Config {
 	return host.Config{Department: dept, Population: exchange.Synthetic, Genesis: "../genesis.json", Data: "data", Keyring: "keys.xq",
 		PassphraseFile: "passphrase", PersonCRL: "../" + citizens + "/crl.pem", SignCert: "sign.pem", EncCert: "enc.pem", Listen: host.Listen{Raft: ports[0], Peer: ports[1], Web: ports[2]},
 		Web: host.Web{Cert: "web.pem", Key: "web.key"}, Rules: "rules", Catalogue: "catalogue.json", Vault: "vault",
@@ -356,9 +356,9 @@ func writeRules(dept exchange.Dept, dir string) error {
 	return writeMatters(dept, dir)
 }
 
-// found signs the genesis as the authority: members, certificates, baseline,
+// bootstrap signs the genesis as the authority: members, certificates, baseline,
 // and a share grant for each pair and class that the shipped rules open.
-func (f *founder) found() error {
+func (f *bootstrapper) bootstrap() error {
 	baseline, err := ruleFiles.ReadFile("rules/" + rule.BaselineFile)
 	if err != nil {
 		return err
@@ -371,9 +371,9 @@ func (f *founder) found() error {
 	if err != nil {
 		return err
 	}
-	founding := governance.Founding{Origin: f.n.Origin, Root: f.root, Sign: f.authSign, Enc: f.authEnc,
+	founding := governance.BootstrapConfig{Origin: f.n.Origin, Root: f.root, Sign: f.authSign, Enc: f.authEnc,
 		Members: f.members, Witnesses: f.witnesses, Baseline: bundle, Grants: grants, At: f.now}
-	g, err := governance.Found(f.engine, f.authority, founding)
+	g, err := governance.Bootstrap(f.engine, f.authority, founding)
 	if err != nil {
 		return err
 	}
@@ -381,8 +381,8 @@ func (f *founder) found() error {
 }
 
 // grants makes one share grant for each holder, requester and class.
-func (f *founder) grants() ([]authority.Grant, error) {
-	rules, err := Rules()
+func (f *bootstrapper) grants() ([]authority.Grant, error) {
+	rules, err := rules()
 	if err != nil {
 		return nil, err
 	}

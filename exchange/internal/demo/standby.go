@@ -49,13 +49,13 @@ func (n *Network) signStandby(ctx context.Context, first Site, at ledger.Address
 	}
 	defer keys.Close()
 	socket := admin.NewClient(cfg.Data)
-	standing, err := admin.Standing().Call(ctx, socket, admin.StandingQuery{})
+	snapshot, err := admin.Snapshot().Call(ctx, socket, admin.SnapshotQuery{})
 	if err != nil {
 		return err
 	}
-	member := standing.Member(first.Dept)
+	member := snapshot.Member(first.Dept)
 	member.Standby = at
-	order, err := standing.Order(gm.Emmansun(), keys, n.now(), member.Become(member.Member))
+	order, err := snapshot.Order(gm.Emmansun(), keys, n.now(), member.Become(member.Member))
 	if err != nil {
 		return err
 	}

@@ -141,8 +141,8 @@ var i18n embed.FS
 
 var messages = lang.Load(i18n)
 
-// say prints a line with the time since the start, in the language chosen.
-func (s *story) say(english string, args ...any) {
+// print prints a line with the time since the start, in the language chosen.
+func (s *story) print(english string, args ...any) {
 	first, rest, _ := strings.Cut(s.text(english, args...)+"\n", "\n")
 	fmt.Fprintf(s.Out, "[%5.1fs] %s\n%s", time.Since(s.start).Seconds(), first, indent(rest))
 }
@@ -166,7 +166,7 @@ func (s *story) nodesUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("%d department nodes are ready, each in its own process; %s are Raft voters, and the leader is %s",
+	s.print("%d department nodes are ready, each in its own process; %s are Raft voters, and the leader is %s",
 		len(all), voters, leader)
 	if lang.Of(s.Lang) == lang.EN {
 		fmt.Fprint(s.Out, indent("gongan = public security, minzheng = civil affairs, zhujian = housing,\n"+
@@ -176,13 +176,13 @@ func (s *story) nodesUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("%d catalogue items, %d materials issued, crypto engine %s",
+	s.print("%d catalogue items, %d materials issued, crypto engine %s",
 		len(items), s.cluster.Issued, s.engine.Name())
 	return nil
 }
 
-// Told is the notice that people are shown before they consent, as the program has it.
-func Told() exchange.Notice {
+// ShownNotice is the notice that people are shown before they consent, as the program has it.
+func ShownNotice() exchange.Notice {
 	all, err := profile.Notices("cn", "consent")
 	if err != nil {
 		panic(err) // the files are compiled in
@@ -196,7 +196,7 @@ func consentFor(subject exchange.Subject, number exchange.Case, reads uint32) ex
 		Views:    valuesOf(demodata.MarriageRecord, "marital_status", "spouse_name"),
 		NotAfter: time.Now().Add(72 * time.Hour), MaxReads: reads}
 	return exchange.ConsentForm{Covered: covered, Channel: "window", Officers: []exchange.Operator{operator, "op-0502"},
-		Notice:   Told(),
+		Notice:   ShownNotice(),
 		Evidence: NewScan()}
 }
 
@@ -245,7 +245,7 @@ func (s *story) allow(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("For case %s, housing registers a consent to read %d fields of a marriage record (ledger #%d)",
+	s.print("For case %s, housing registers a consent to read %d fields of a marriage record (ledger #%d)",
 		StoryCase, len(form.Views), consent.Receipt.Index)
 	s.request = requestUnder(form.Covered, consent.ID)
 	if s.allowed, err = s.ask(ctx, demodata.Zhujian, s.request, exchange.Allowed); err != nil {
@@ -258,7 +258,7 @@ func (s *story) allow(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("Housing asks civil affairs: ALLOW, with only those fields: %s.\n"+
+	s.print("Housing asks civil affairs: ALLOW, with only those fields: %s.\n"+
 		"Receipt #%d verified, %d departments cosigned",
 		s.gist(&s.allowed), s.allowed.Receipt.Index, cosigners)
 	return nil
@@ -270,7 +270,7 @@ func (s *story) deny(ctx context.Context) (err error) {
 		return err
 	}
 	_, _, remedy := policy.Explain(profile.Profile{}, exchange.DenyNoAuthority, s.Lang)
-	s.say("Housing asks without a consent or an open case: DENY %s (ledger #%d)",
+	s.print("Housing asks without a consent or an open case: DENY %s (ledger #%d)",
 		codesOf(s.denied.Reasons), s.denied.Receipt.Index)
 	fmt.Fprintln(s.Out, indent(s.text("Remedy: ")+remedy))
 	return nil
@@ -308,7 +308,7 @@ func (s *story) withdraw(ctx context.Context) error {
 	if again.Receipt.Index <= info.Receipt.Index {
 		return fmt.Errorf("denial #%d precedes withdrawal #%d", again.Receipt.Index, info.Receipt.Index)
 	}
-	s.say("The applicant withdraws her consent at civil affairs (ledger #%d).\nHousing asks again: DENY %s (ledger #%d)",
+	s.print("The applicant withdraws her consent at civil affairs (ledger #%d).\nHousing asks again: DENY %s (ledger #%d)",
 		info.Receipt.Index, again.Reasons[0].Code, again.Receipt.Index)
 	return nil
 }

@@ -142,7 +142,7 @@ func (s *story) survive(ctx context.Context) error {
 	if s.after, err = s.readMetrics(ctx, demodata.Shuiwu); err != nil {
 		return err
 	}
-	s.say("The leader %s is killed under load (SIGKILL). %s takes over after %.1f s, and every request completes",
+	s.print("The leader %s is killed under load (SIGKILL). %s takes over after %.1f s, and every request completes",
 		leader, next, gap.Seconds())
 	return s.compare(ctx, t.acked, acked)
 }
@@ -193,7 +193,7 @@ func (s *story) compare(ctx context.Context, receipts []exchange.Receipt, before
 			}
 		}
 	}
-	s.say("All %d acknowledged requests (%d before the kill) are on the %d remaining nodes,\n"+
+	s.print("All %d acknowledged requests (%d before the kill) are on the %d remaining nodes,\n"+
 		"which agree on the root hash %x… (%d entries)",
 		len(receipts), beforeKill, len(alive), head.Root[:6], head.Size)
 	return nil
@@ -207,12 +207,12 @@ func (s *story) stayUp(ctx context.Context) error {
 	if err := s.play(ctx, func(ctx context.Context) error { return s.cluster.WaitReady(ctx, s.killed) }); err != nil {
 		return err
 	}
-	s.say("%s has restarted and is ready. Things to try:", s.killed)
+	s.print("%s has restarted and is ready. Things to try:", s.killed)
 	if err := s.tryNext(ctx); err != nil {
 		return err
 	}
 	<-ctx.Done()
-	s.say("Stopping")
+	s.print("Stopping")
 	return nil
 }
 

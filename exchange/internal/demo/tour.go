@@ -16,7 +16,8 @@ import (
 
 // tour are the scenes that `make demo-tour` adds to the story.
 func (s *story) tour() []func(context.Context) error {
-	return []func(context.Context) error{s.atWindow, s.byLaw, s.childsRecord, s.ownWord, s.ownKey, s.listEmergencies,
+	return []func(context.Context) error{s.atWindow, s.byLaw, s.childsRecord, s.confirmConsent, s.ownKey,
+		s.listEmergencies,
 		s.askToShare, s.dueSoon, s.tooBroad, s.draft, s.matchRoll, s.wrongName, s.buildSite, s.takeover}
 }
 
@@ -27,7 +28,7 @@ func (s *story) byLaw(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("Housing asks civil affairs under a statutory duty (Public Rental Housing Measures, Art. 7): "+
+	s.print("Housing asks civil affairs under a statutory duty (Public Rental Housing Measures, Art. 7): "+
 		"no marriage on record (ledger #%d)",
 		a.Receipt.Index)
 	return nil
@@ -54,15 +55,15 @@ func (s *story) childsRecord(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("Public security asks health for a child's birth certificate, with the guardian's consent: DENY %s.\n"+
+	s.print("Public security asks health for a child's birth certificate, with the guardian's consent: DENY %s.\n"+
 		"After a supervisor approves: ALLOW, %s",
 		codesOf(alone.Reasons), s.gist(&approved))
 	return nil
 }
 
-// ownWord: where the holder's rule wants it, the holder asks the person whether the consent
+// confirmConsent: where the holder's rule wants it, the holder asks the person whether the consent
 // is theirs, and the department that collected it cannot answer for them.
-func (s *story) ownWord(ctx context.Context) error {
+func (s *story) confirmConsent(ctx context.Context) error {
 	consent := consentFor(Wife(), "MZ-2026-0108", 5)
 	consent.Provider, consent.Matter, consent.Purposes = demodata.Zhujian, "000714003000",
 		[]exchange.Purpose{"social-subsidy"}
@@ -83,7 +84,7 @@ func (s *story) ownWord(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("Civil affairs asks housing for a property record, with consent: DENY %s.\n"+
+	s.print("Civil affairs asks housing for a property record, with consent: DENY %s.\n"+
 		"After the person confirms her consent to housing: no property on record (ledger #%d)",
 		codesOf(before.Reasons), after.Receipt.Index)
 	return nil
@@ -116,7 +117,7 @@ to: 2126-01-01T00:00:00+08:00
 
 // askToShare has one department ask another for a kind of data, in the statutory way.
 func (s *story) askToShare(ctx context.Context) error {
-	s.say("Housing applies for access to insurance records, and social security grants it:")
+	s.print("Housing applies for access to insurance records, and social security grants it:")
 	id, err := s.requestShare(ctx, demodata.Zhujian, demodata.Renshe, "wanted.yaml", "住建函〔2026〕12号",
 		fmt.Sprintf(shareRequest, demodata.Renshe, demodata.InsuranceRecord, demodata.StoryPurpose, "公租房资格核定"))
 	if err != nil {
@@ -131,7 +132,7 @@ func (s *story) askToShare(ctx context.Context) error {
 
 // dueSoon shows the deadline for an item that is shared unconditionally: one working day.
 func (s *story) dueSoon(ctx context.Context) error {
-	s.say("Social security applies for access to licences, and health sees its deadline:")
+	s.print("Social security applies for access to licences, and health sees its deadline:")
 	_, err := s.requestShare(ctx, demodata.Renshe, demodata.Weijian, "wanted-at-once.yaml", "人社函〔2026〕9号",
 		fmt.Sprintf(shareRequest, demodata.Weijian, demodata.PractisingLicence, "licence-check", "医护人员社保补贴核定"))
 	if err == nil {
@@ -178,7 +179,7 @@ func (s *story) draftRules(dir, old, replacement string) error {
 // tooBroad: a rule that opens more than its own examples allow is refused before it is
 // published.
 func (s *story) tooBroad(ctx context.Context) error {
-	s.say("A draft rule that would release photos fails its check before publication:")
+	s.print("A draft rule that would release photos fails its check before publication:")
 	if err := s.draftRules("draft-broad", "photo: never", "photo: value"); err != nil {
 		return err
 	}
@@ -192,7 +193,7 @@ func (s *story) tooBroad(ctx context.Context) error {
 // draft: whoever approves new rules sees what they change, for those to come and for the
 // decisions of the past.
 func (s *story) draft(ctx context.Context) error {
-	s.say("Another draft masks the spouse's name. The approver sees the change and its effect on past requests:")
+	s.print("Another draft masks the spouse's name. The approver sees the change and its effect on past requests:")
 	if err := s.draftRules("draft-masked", "spouse_name: value", "spouse_name: mask"); err != nil {
 		return err
 	}

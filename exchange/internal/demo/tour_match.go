@@ -53,7 +53,7 @@ func (s *story) matchRoll(ctx context.Context) error {
 	if m.State != matches.Done || m.Counts.Found == 0 {
 		return fmt.Errorf("the match is %s, and has found nobody: %+v", m.State, m.Problem)
 	}
-	s.say("Two officers of social security sign a match of %d pensioners against civil affairs' deaths:\n"+
+	s.print("Two officers of social security sign a match of %d pensioners against civil affairs' deaths:\n"+
 		"%d found, %d unsure, %d absent (ledger #%d and #%d). Bad lines, not checked: %d.\n"+
 		"A hit is only a lead: no benefit may stop on a match alone",
 		m.People, m.Counts.Found, m.Counts.Unsure, m.Counts.Absent, m.Admission.Index, m.Result.Index, m.NotSent)

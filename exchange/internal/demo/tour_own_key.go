@@ -48,7 +48,7 @@ func (s *story) ownKey(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("The applicant signs a consent with her own key, and civil affairs verifies it: ALLOW (ledger #%d).\n"+
+	s.print("The applicant signs a consent with her own key, and civil affairs verifies it: ALLOW (ledger #%d).\n"+
 		"After she withdraws it with the same key: DENY %s",
 		a.Receipt.Index, codesOf(after.Reasons))
 	return nil

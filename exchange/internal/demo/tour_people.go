@@ -28,7 +28,7 @@ func (s *story) atWindow(ctx context.Context) error {
 		return err
 	}
 	const shown = 14 // lines: what was agreed to. Behind it stand how to withdraw, the proof, and all of it in English
-	s.say("An elderly man consents on paper at the housing counter, witnessed by two officers: ALLOW (ledger #%d).\n"+
+	s.print("An elderly man consents on paper at the housing counter, witnessed by two officers: ALLOW (ledger #%d).\n"+
 		"His bilingual receipt begins:",
 		a.Receipt.Index)
 	lines := strings.SplitAfterN(receipt, "\n", shown+1)
@@ -53,7 +53,7 @@ func (s *story) urgent(ctx context.Context) error {
 		return err
 	}
 	due := profile.CN().EmergencyReview
-	s.say("Health asks public security about an unconscious patient, as an emergency: ALLOW, %s (ledger #%d).\n"+
+	s.print("Health asks public security about an unconscious patient, as an emergency: ALLOW, %s (ledger #%d).\n"+
 		"Another department must review it within %s",
 		s.gist(&a), a.Receipt.Index, s.pick(due.ZH(), due.String()))
 	return nil
@@ -61,7 +61,7 @@ func (s *story) urgent(ctx context.Context) error {
 
 // listEmergencies shows the story's emergency as a third department sees it.
 func (s *story) listEmergencies(ctx context.Context) error {
-	s.say("Civil affairs lists the emergencies that await review:")
+	s.print("Civil affairs lists the emergencies that await review:")
 	_, err := s.command(ctx, demodata.Minzheng, "emergency", "list")
 	return err
 }

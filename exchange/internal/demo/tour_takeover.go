@@ -32,13 +32,13 @@ func (s *story) takeover(ctx context.Context) error {
 	if err := s.cluster.Kill(ctx, demodata.Shuiwu); err != nil {
 		return err
 	}
-	s.say("Tax adds a standby. Social security registers a consent for case %s,\n"+
+	s.print("Tax adds a standby. Social security registers a consent for case %s,\n"+
 		"and then tax's active host is killed (SIGKILL)", q.Case)
 	a, err := s.ask(ctx, demodata.Renshe, q, exchange.Allowed)
 	if err != nil {
 		return err
 	}
-	s.say("The standby takes over and responds under that consent after %.1f s: ALLOW (ledger #%d)",
+	s.print("The standby takes over and responds under that consent after %.1f s: ALLOW (ledger #%d)",
 		time.Since(killed).Seconds(), a.Receipt.Index)
 	pair, err := s.startStandby(ctx, demodata.Shuiwu)
 	if err != nil {
@@ -47,7 +47,7 @@ func (s *story) takeover(ctx context.Context) error {
 	if _, err := admin.SwitchHosts().Call(ctx, s.socket(second.Dept), admin.None{}); err != nil {
 		return err
 	}
-	s.say("Host %d returns as the standby, and host %d hands back to it in a planned switch", pair.This.Host,
+	s.print("Host %d returns as the standby, and host %d hands back to it in a planned switch", pair.This.Host,
 		pair.Active)
 	return s.cluster.WaitReady(ctx, demodata.Shuiwu)
 }

@@ -76,7 +76,7 @@ func activations(t *testing.T, n *network) {
 	if err != nil || len(rules) < 2 {
 		t.Fatal(rules, err)
 	}
-	standing, err := governance.FoundingStanding(cfg.Genesis)
+	snapshot, err := governance.GenesisSnapshot(cfg.Genesis)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,7 +89,7 @@ func activations(t *testing.T, n *network) {
 			t.Fatal(err)
 		}
 	}
-	if err := n.Site(demodata.Minzheng).SignRules(standing, nodetest.Now()); err != nil {
+	if err := n.Site(demodata.Minzheng).SignRules(snapshot, nodetest.Now()); err != nil {
 		t.Fatal(err)
 	}
 	list, err := here.Components().Publisher.Publish(soon(t))

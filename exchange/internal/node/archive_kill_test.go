@@ -72,7 +72,7 @@ func (h headOnly) Evidence(context.Context, uint64, io.Writer) error { return h.
 // answers is a directory with what a node has said to whoever archives it.
 type answers string
 
-func (a answers) Standing(context.Context) (st archive.Standing, err error) {
+func (a answers) State(context.Context) (st archive.State, err error) {
 	b, err := os.ReadFile(filepath.Join(string(a), "standing"))
 	if err == nil {
 		err = json.Unmarshal(b, &st)
@@ -116,7 +116,7 @@ func (n *network) recorded(t *testing.T) (dir string, sizes []int) {
 		}
 		sizes = append(sizes, b.Len())
 	}
-	st, err := from.Standing(t.Context())
+	st, err := from.State(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -52,7 +52,7 @@ func TestArchive(t *testing.T) {
 	if _, _, err := n.Clients[demodata.Gongan].Search(soon(t), exchange.LedgerQuery{Case: "ZJ-ARCHIVE"}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.Nodes[demodata.Minzheng].Components().Query.Archived().Standing(t.Context()); err != nil { // waits for a checkpoint
+	if _, err := n.Nodes[demodata.Minzheng].Components().Query.Archived().State(t.Context()); err != nil { // waits for a checkpoint
 		t.Fatal(err)
 	}
 	earlier, sizes := n.recorded(t)

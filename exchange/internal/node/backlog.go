@@ -26,7 +26,7 @@ type backlog struct {
 	publisher *publish.Publisher
 
 	shares, corrections, disposals, reviews lateSteps
-	licences                                lapses
+	licences                                expiries
 	emergencies                             openEmergencies
 	notices                                 atomic.Pointer[noticeStats]
 }
@@ -130,8 +130,8 @@ func (b *backlog) countCorrections(ctx context.Context) error {
 	return nil
 }
 
-// lapses counts the licences that somebody asks for and that end soon, or have ended.
-type lapses struct{ soon, ended atomic.Int64 }
+// expiries counts the licences that somebody asks for and that end soon, or have ended.
+type expiries struct{ soon, ended atomic.Int64 }
 
 // countNotices keeps the counts of notices, overdue disposals and licences that lapse for the metrics. With many it takes a while, and
 // is then done less often: it has a hundredth of the time.
@@ -197,8 +197,8 @@ func (b *backlog) sample(s metrics.Scrape) {
 	}
 	s.Gauge("notices_oldest_due_seconds", "Age of the oldest due notice; 0 if none is due.", oldest.Seconds())
 	s.Gauge("consents_unconfirmed", "Consents that this department must confirm with their subjects.",
-		float64(n.Unheard.All))
-	s.Gauge("consents_unconfirmed_late", "Consents whose confirmation is overdue.", float64(n.Unheard.Late))
+		float64(n.Unconfirmed.All))
+	s.Gauge("consents_unconfirmed_late", "Consents whose confirmation is overdue.", float64(n.Unconfirmed.Late))
 
 	const lapsing = "Licences requested in the last seven days that have expired or expire within seven days."
 	s.Gauge("licences_lapsing", lapsing, float64(b.licences.soon.Load()), "state", "soon")
@@ -208,13 +208,13 @@ func (b *backlog) sample(s metrics.Scrape) {
 // noticeStats counts the notices that are not delivered, and the consents that await their subject's confirmation.
 type noticeStats struct {
 	notice.Stats
-	Unheard consent.Unheard
+	Unconfirmed consent.Unconfirmed
 }
 
 func (b *backlog) noticeStats(ctx context.Context) (s noticeStats, err error) {
 	if s.Stats, err = b.services.Notices.Stats(); err != nil {
 		return s, err
 	}
-	s.Unheard, err = b.services.Consents.CountUnconfirmed(ctx)
+	s.Unconfirmed, err = b.services.Consents.CountUnconfirmed(ctx)
 	return s, err
 }

@@ -58,7 +58,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 	// The publisher and the query need the broker, so the closures look them up when they are called.
 	p := assemble.NewParty(h, n.cluster, n.pair.records(), func() []authority.Ticket { return n.publisher.Tickets() })
 	n.broker, n.services = assemble.NewBroker(h, assemble.BrokerConfig{
-		Config: broker.Config{Party: p, Source: n.sources, Vault: n.sources, Peer: h.Peers, Stopping: ctx.Done(),
+		Config: broker.Config{Member: p, Source: n.sources, Vault: n.sources, Peer: h.Peers, Stopping: ctx.Done(),
 			Observe: n.metrics.ObserveExchange, ObserveAsk: peers.Asked, ObserveAnswer: peers.Answered,
 			Limits: &h.Limits, MayAsk: n.mayAsk, BodyOpened: detailIndexer{n}.opened,
 			BodyErased: func(author exchange.Dept, entry ledger.ID) { n.query.DetailDeleted(author, entry) }},

@@ -120,8 +120,8 @@ func TestCatalogueReview(t *testing.T) {
 	entry.Version = 1
 	old := catalogue.Objection{Item: entry.Item, Version: 3, Reason: "old", Article: "809-14"}
 	other := catalogue.Objection{Item: "civil/other", Version: 2, Reason: "other", Article: "809-14"}
-	s := governance.Standing{Catalogue: &governance.CatalogueStanding{Items: []governance.CatalogueEntry{entry},
-		Reviews: []governance.StandingReviews{{Department: demodata.Minzheng, Version: 50, Objections: []catalogue.Objection{old, other}}, {Department: demodata.Gongan}}}}
+	s := governance.Snapshot{Catalogue: &governance.CatalogueSnapshot{Items: []governance.CatalogueEntry{entry},
+		Reviews: []governance.SnapshotReviews{{Department: demodata.Minzheng, Version: 50, Objections: []catalogue.Objection{old, other}}, {Department: demodata.Gongan}}}}
 	signed := func(lifted []exchange.Item, objections ...catalogue.Objection) catalogue.Review {
 		t.Helper()
 		c, err := s.ReviewCatalogue(demodata.Minzheng, lifted, objections...)

@@ -14,7 +14,7 @@ import (
 func UncheckedDownload(ctx context.Context, n *Node, s verify.ResponseStatement) (p verify.ResponseProof, err error) {
 	p.Statement = canon.MustMarshal(s)
 	v := exchange.Viewing{Action: "export", Sight: exchange.BySystem, By: "forger", Entries: 1,
-		For: map[string]string{verify.StatementKey: verify.Fingerprint(n.services.Party.Engine, p.Statement)}}
+		For: map[string]string{verify.StatementKey: verify.Fingerprint(n.services.Member.Engine, p.Statement)}}
 	if p.Download, p.Record, err = broker.SignedResponsesOf(n.broker).RecordDownload(ctx, v, ""); err != nil {
 		return p, err
 	}
@@ -25,6 +25,6 @@ func UncheckedDownload(ctx context.Context, n *Node, s verify.ResponseStatement)
 
 // SigningKey returns the key with which a node signs.
 func SigningKey(n *Node) (ledger.SigningKey, error) {
-	_, key, err := n.services.Party.Signer("test")
+	_, key, err := n.services.Member.Signer("test")
 	return key, err
 }

@@ -16,7 +16,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/demo"
 	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node"
@@ -145,14 +145,14 @@ func (f forger) download(t *testing.T, at exchange.Dept, change func(*verify.Sta
 }
 
 // response downloads a changed response, with the holder's old signature or with the requester's new one.
-func (f forger) response(t *testing.T, signAgain bool, change func(*grounds.Response)) []byte {
+func (f forger) response(t *testing.T, signAgain bool, change func(*decision.Response)) []byte {
 	return f.download(t, demodata.Zhujian, func(m *verify.StatedResponse) {
-		var r grounds.Response
-		signed := got(grounds.ReadSigned(m.Response, &r))(t)
+		var r decision.Response
+		signed := got(decision.ReadSigned(m.Response, &r))(t)
 		change(&r)
 		signed.Body = canon.MustMarshal(r)
 		if signAgain {
-			signed.Sig = f.sign(t, grounds.DomainResponse, signed.Body)
+			signed.Sig = f.sign(t, decision.DomainResponse, signed.Body)
 		}
 		m.Response = canon.MustMarshal(signed)
 	})
@@ -169,8 +169,8 @@ func (f forger) request(t *testing.T, subject exchange.Subject) []byte {
 	name := got(fs.Glob(archive, "bodies/*"))(t)[0]
 	body, _, err := ledger.DecodeBody(gm.Emmansun(), files[name])
 	check(t, err)
-	var q grounds.Request
-	signed := got(grounds.ReadSigned(body.Request, &q))(t)
+	var q decision.Request
+	signed := got(decision.ReadSigned(body.Request, &q))(t)
 	q.Subject = subject
 	signed.Body = canon.MustMarshal(q)
 	signed.Sig = f.sign(t, ledger.DomainRequest, signed.Body)
@@ -192,7 +192,7 @@ func (f forger) forgeries(t *testing.T) {
 	edited := func(old, replacement string) []byte {
 		return bytes.Replace(f.page, []byte(old), []byte(replacement), 1)
 	}
-	value := func(r *grounds.Response) { r.Presentation.Disclosed[0].Value = "李四" }
+	value := func(r *decision.Response) { r.Presentation.Disclosed[0].Value = "李四" }
 	genuine := e2etest.ProveCertificate(t, f.download(t, demodata.Zhujian, func(*verify.StatedResponse) {}),
 		f.trustFile())
 	asOf := genuine.Materials[0].AsOf.In(exchange.Zone())
@@ -211,11 +211,11 @@ func (f forger) forgeries(t *testing.T) {
 		{"time on the page", page, edited(asOf.Format(time.DateTime), asOf.AddDate(-1, 0, 0).Format(time.DateTime))},
 		{"value", signature, f.response(t, false, value)},
 		{"value, signed again", signature, f.response(t, true, value)},
-		{"time, signed again", signature, f.response(t, true, func(r *grounds.Response) { r.AsOf -= 1000 })},
-		{"retention, signed again", signature, f.response(t, true, func(r *grounds.Response) { r.Retain = "P99Y" })},
+		{"time, signed again", signature, f.response(t, true, func(r *decision.Response) { r.AsOf -= 1000 })},
+		{"retention, signed again", signature, f.response(t, true, func(r *decision.Response) { r.Retain = "P99Y" })},
 		{"recipient, signed again", binding,
-			f.response(t, true, func(r *grounds.Response) { r.Requester = demodata.Renshe })},
-		{"no record, signed again", binding, f.response(t, true, func(r *grounds.Response) {
+			f.response(t, true, func(r *decision.Response) { r.Requester = demodata.Renshe })},
+		{"no record, signed again", binding, f.response(t, true, func(r *decision.Response) {
 			r.Outcome, r.Presentation = exchange.NoRecord, nil
 		})},
 		{"another subject's response", binding,

@@ -33,7 +33,7 @@ func (c *centre) enrolOfficers(t *testing.T, dept exchange.Dept) {
 		config.Operators[i].Key = filepath.Join(t.TempDir(), "key.pem")
 		got(0, os.WriteFile(config.Operators[i].Key, gm.MarshalPublicPEM(c.officers[o.ID].Public()), 0o600))(t)
 	}
-	got(0, c.Site(dept).SignRoster(config.Operators, got(governance.FoundingStanding(config.Genesis))(t),
+	got(0, c.Site(dept).SignRoster(config.Operators, got(governance.GenesisSnapshot(config.Genesis))(t),
 		c.Now()))(t)
 }
 

@@ -7,8 +7,8 @@ import (
 	"xinqiao/exchange/internal/casework/definition"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/citizen/accesslist"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/privacy/block"
 	"xinqiao/exchange/internal/supply/delivery"
@@ -25,14 +25,15 @@ func Deliveries(n *Node) *delivery.Log { return n.services.Deliveries }
 
 // AlterStatements makes a node dishonest: it changes each of its list statements before it signs it.
 func AlterStatements(n *Node, alter func(*verify.ListStatement)) {
-	accesslist.New(accesslist.Config{Party: n.services.Party, Index: n.query.Subjects(), Sync: n.cluster.SyncWithLeader,
-		Deliveries: n.services.Deliveries.About, Network: alteringNetwork{n.domains.citizen.Network, n.services.Party,
+	accesslist.New(accesslist.Config{Member: n.services.Member, Index: n.query.Subjects(),
+		Sync:       n.cluster.SyncWithLeader,
+		Deliveries: n.services.Deliveries.About, Network: alteringNetwork{n.domains.citizen.Network, n.services.Member,
 			alter}, Misused: n.domains.oversight.Misused, Predecessor: host.NewPredecessors(n.host).Keys})
 }
 
 // AlteredDownloads returns the lists of a dishonest service centre, which changes each one before it signs the file.
 func AlteredDownloads(n *Node, alter func(*verify.ListSelection)) citizen.Accesses {
-	return accesslist.New(accesslist.Config{Party: n.services.Party, Network: n.domains.citizen.Network,
+	return accesslist.New(accesslist.Config{Member: n.services.Member, Network: n.domains.citizen.Network,
 		Index: alteringIndex{n.query.Subjects(), alter}, Sync: n.cluster.SyncWithLeader,
 		Deliveries: n.services.Deliveries.About, Misused: n.domains.oversight.Misused,
 		Predecessor: host.NewPredecessors(n.host).Keys})
@@ -40,7 +41,7 @@ func AlteredDownloads(n *Node, alter func(*verify.ListSelection)) citizen.Access
 
 // InterruptedAccesses returns the lists of a service centre that loses a member after it has got its statement.
 func InterruptedAccesses(n *Node, lost exchange.Dept) citizen.Accesses {
-	return accesslist.New(accesslist.Config{Party: n.services.Party, Index: n.query.Subjects(),
+	return accesslist.New(accesslist.Config{Member: n.services.Member, Index: n.query.Subjects(),
 		Network: interruptedNetwork{n.domains.citizen.Network, lost}, Sync: n.cluster.SyncWithLeader})
 }
 
@@ -72,8 +73,8 @@ func (a alteringIndex) Prove(ctx context.Context, indices []uint64, list verify.
 
 type alteringNetwork struct {
 	citizen.Network
-	party *party.Party
-	alter func(*verify.ListStatement)
+	member *local.Member
+	alter  func(*verify.ListStatement)
 }
 
 func (a alteringNetwork) Handle(op string, honest citizen.Handler) {
@@ -83,15 +84,15 @@ func (a alteringNetwork) Handle(op string, honest citizen.Handler) {
 			return nil, err
 		}
 		var statement verify.ListStatement
-		if _, err := grounds.ReadSigned(signed, &statement); err != nil {
+		if _, err := decision.ReadSigned(signed, &statement); err != nil {
 			return nil, err
 		}
 		a.alter(&statement)
-		_, key, err := a.party.Signer("test")
+		_, key, err := a.member.Signer("test")
 		if err != nil {
 			return nil, err
 		}
-		return party.Sign(key, verify.DomainListStatement, statement)
+		return local.Sign(key, verify.DomainListStatement, statement)
 	})
 }
 
@@ -102,4 +103,4 @@ func Matters(n *Node) *definition.Registry { return n.publisher.Matters() }
 func Blocks(n *Node) *block.Service { return n.front.API.Blocks.(*block.Service) }
 
 // Party returns what writes to the ledger for a node.
-func Party(n *Node) *party.Party { return n.services.Party }
+func Party(n *Node) *local.Member { return n.services.Member }

@@ -146,7 +146,7 @@ func form(subject exchange.Subject, number exchange.Case, reads uint32) exchange
 		Purposes: []exchange.Purpose{demodata.StoryPurpose}, NotAfter: time.Now().Add(72 * time.Hour), MaxReads: reads,
 		Views: []exchange.ItemView{{Item: demodata.MarriageRecord, View: value("marital_status")}, {Item: demodata.MarriageRecord, View: value("spouse_name")}}},
 		Channel:  "window",
-		Notice:   demo.Told(),
+		Notice:   demo.ShownNotice(),
 		Evidence: demo.NewScan(), Officers: []exchange.Operator{handler, reviewer}}
 }
 

@@ -66,12 +66,12 @@ func confirmedByThePerson(t *testing.T, n *network) {
 		denied, all := governance.Forged(n.standingWith(t, demodata.Gongan, "shares").Answers, demodata.Minzheng)
 		return denied > 0 && all > 1
 	})
-	standing := n.standingWith(t, demodata.Gongan, "shares")
-	i := slices.IndexFunc(standing.Answers, func(a governance.ConsentAnswer) bool { return a.Consent == no.ID })
-	if i < 0 || standing.Answers[i].Said != exchange.Disowned || standing.Answers[i].Grantee != demodata.Minzheng || standing.Answers[i].Holder != demodata.Zhujian {
-		t.Errorf("the authority sees %+v", standing.Answers)
+	snapshot := n.standingWith(t, demodata.Gongan, "shares")
+	i := slices.IndexFunc(snapshot.Answers, func(a governance.ConsentAnswer) bool { return a.Consent == no.ID })
+	if i < 0 || snapshot.Answers[i].Said != exchange.Disowned || snapshot.Answers[i].Grantee != demodata.Minzheng || snapshot.Answers[i].Holder != demodata.Zhujian {
+		t.Errorf("the authority sees %+v", snapshot.Answers)
 	}
-	if denied, all := governance.Forged(standing.Answers, demodata.Minzheng); denied != 1 || all < 2 {
+	if denied, all := governance.Forged(snapshot.Answers, demodata.Minzheng); denied != 1 || all < 2 {
 		t.Errorf("the authority counts %d of %d", denied, all)
 	}
 	text, err := n.Clients[demodata.Minzheng].PrintedReceipt(soon(t), no.ID)
@@ -80,11 +80,11 @@ func confirmedByThePerson(t *testing.T, n *network) {
 	}
 }
 
-// standingWith is a part of the ledger's standing as a node tells its administrator.
-func (n *network) standingWith(t *testing.T, dept exchange.Dept, part string) governance.Standing {
+// standingWith is a part of the ledger's snapshot as a node tells its administrator.
+func (n *network) standingWith(t *testing.T, dept exchange.Dept, part string) governance.Snapshot {
 	t.Helper()
 	b := n.administer(t, dept, "/standing?"+part+"=true")
-	s, err := governance.ReadStanding(b)
+	s, err := governance.ReadSnapshot(b)
 	if err != nil {
 		t.Fatal(err, string(b))
 	}

@@ -15,17 +15,7 @@ import (
 	"xinqiao/exchange/internal/core/seal"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/readable"
-	"xinqiao/exchange/internal/supply/source/attachment"
 )
-
-// DescribePart reads a file once and says what it is.
-func DescribePart(r io.Reader) (exchange.Part, error) { return attachment.Describe(gm.Emmansun(), r) }
-
-// AnnotationHolder is the name of the holder's certificate in an annotated copy.
-const AnnotationHolder = broker.AnnotationHolder
-
-// NotesOf returns the files that an annotated copy has in front of it, by what its holder has signed.
-func NotesOf(signed []byte) ([]broker.Note, error) { return broker.NotesOf(signed) }
 
 // CheckCopyAlone is CheckCopy without a node: root is the exchange's root certificate, and holder
 // the one in the copy, both in PEM. That the holder's was not withdrawn only a node knows.

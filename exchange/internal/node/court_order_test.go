@@ -20,7 +20,7 @@ import (
 func (r reorganisation) changeBaseline(t *testing.T, replace ...string) {
 	t.Helper()
 	text := strings.NewReplacer(replace...).Replace(string(got(os.ReadFile("../demo/rules/baseline.yaml"))(t)))
-	s := r.standing(t, demodata.Renshe, admin.StandingQuery{Rules: true})
+	s := r.standing(t, demodata.Renshe, admin.SnapshotQuery{Rules: true})
 	r.order(t, s, got(s.NewBaseline([]byte(text)))(t))
 }
 
@@ -46,7 +46,7 @@ func (r reorganisation) courtOrder(t *testing.T) {
 	file := filepath.Join(r.NodeDir(demodata.Gongan), "rules", "household-for-retirement.yaml")
 	rule := strings.Replace(string(got(os.ReadFile(file))(t)), "basis: [consent", "basis: [consent, legal_claim", 1)
 	check(t, os.WriteFile(file, []byte(rule), 0o600))
-	check(t, r.Site(demodata.Gongan).SignRules(got(r.Nodes[demodata.Gongan].Components().Publisher.RuleStanding(t.Context()))(t),
+	check(t, r.Site(demodata.Gongan).SignRules(got(r.Nodes[demodata.Gongan].Components().Publisher.RuleSnapshot(t.Context()))(t),
 		r.Now()))
 	got(r.Nodes[demodata.Gongan].Components().Publisher.Publish(t.Context()))(t)
 

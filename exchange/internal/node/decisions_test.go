@@ -42,7 +42,7 @@ func (w casework) notifiesHolder(misused, justified uint64) {
 func (w casework) keepsEveryVerdict(id string, access uint64) {
 	holder := node.ReviewCases(w.Nodes[demodata.Minzheng])
 	cfg, _ := node.ReviewConfigs(w.Nodes[demodata.Zhujian])
-	statement := review.NewStatement(cfg.Party, signing.KindVerdict, signing.Field{Name: "review", Value: id},
+	statement := review.NewStatement(cfg.Member, signing.KindVerdict, signing.Field{Name: "review", Value: id},
 		signing.Field{Name: "verdict", Value: string(exchange.VerdictJustified)})
 	statement.Split = signing.NewSplit(map[exchange.Dept][]uint64{demodata.Minzheng: {access}, demodata.Gongan: {1}})
 	send := func(verdict exchange.Verdict, at int, signers ...string) error {

@@ -46,7 +46,7 @@ func (n *Node) openDomains() (err error) {
 	d.parts = []assemble.Part{assemble.NewLedger(base), assemble.NewExchange(base), d.oversight.Part, d.core.Part,
 		d.supply.Part, privacy.Part, items, d.casework.Part, d.citizen.Part, assemble.NewReadable(base),
 		d.stamps.Part}
-	owners := &n.services.Party.Lifecycle
+	owners := &n.services.Member.Lifecycle
 	for _, part := range d.parts {
 		owners.Add(part.Owners...)
 	}

@@ -25,7 +25,7 @@ func exportsRanges(t *testing.T, n *network) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		said, err := verify.Check(bytes.NewReader(b.Bytes()), int64(b.Len()), n.trusts(t), verify.Options{Judge: rejudge.New()})
+		said, err := verify.Check(bytes.NewReader(b.Bytes()), int64(b.Len()), n.trusts(t), verify.Options{Evaluator: rejudge.New()})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -12,16 +12,16 @@ import (
 func AppendFacts(ctx context.Context, n *Node, changes []ledger.FactChange) error {
 	var entries []ledger.Entry
 	for _, c := range changes {
-		entries = append(entries, n.services.Party.FactEntry(c))
+		entries = append(entries, n.services.Member.FactEntry(c))
 	}
-	return n.services.Party.Append(ctx, "test", entries...)
+	return n.services.Member.Append(ctx, "test", entries...)
 }
 
 // MarkRemovedSettings does at once what a node does every second.
 func MarkRemovedSettings(ctx context.Context, n *Node) error { return n.restored.history.Flush(ctx) }
 
 // WatchedShares returns what a node's periodic check of deadlines reads.
-func WatchedShares(ctx context.Context, n *Node) (governance.ShareStanding, error) {
+func WatchedShares(ctx context.Context, n *Node) (governance.ShareSnapshot, error) {
 	return n.publisher.WatchedShares(ctx)
 }
 

@@ -40,8 +40,8 @@ func (n *network) enrolAccomplices(t *testing.T) {
 		n.editOperators(t, "\noperators:\n",
 			fmt.Sprintf("\noperators:\n- {id: %s, role: case_handler}\n", accomplice(i)))
 	}
-	standing := governance.Standing{Origin: n.Origin, Rules: &governance.RuleStanding{}}
-	if err := n.Site(demodata.Zhujian).SignRoster(nil, standing, nodetest.Now()); err != nil {
+	snapshot := governance.Snapshot{Origin: n.Origin, Rules: &governance.RuleSnapshot{}}
+	if err := n.Site(demodata.Zhujian).SignRoster(nil, snapshot, nodetest.Now()); err != nil {
 		t.Fatal(err)
 	}
 }

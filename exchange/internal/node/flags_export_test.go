@@ -38,15 +38,15 @@ func RepeatDetection(t testing.TB, n *Node, first uint64) func() *detect.Detecto
 	cfg.Ledger = fromStart{cfg.Ledger}
 	d, err := detect.New(cfg)
 	check(err)
-	var entries []ledger.Told
+	var entries []ledger.VerifiedLeaf
 	bodies := map[uint64]ledger.Body{}
 	for index := first; index < n.query.Index().Next(); index++ {
 		raw, err := n.host.Ledger.Leaf(index)
 		check(err)
 		leaf, entry, err := ledger.DecodeLeaf(raw)
 		check(err)
-		entries = append(entries, ledger.Told{Index: index, Leaf: leaf, Entry: entry})
-		raw, held, err := n.services.Party.Body(entry.Author, entry.ID)
+		entries = append(entries, ledger.VerifiedLeaf{Index: index, Leaf: leaf, Entry: entry})
+		raw, held, err := n.services.Member.Body(entry.Author, entry.ID)
 		if check(err); held {
 			bodies[index], err = ledger.ReadBody(raw)
 			check(err)
@@ -54,15 +54,15 @@ func RepeatDetection(t testing.TB, n *Node, first uint64) func() *detect.Detecto
 	}
 	return func() *detect.Detector {
 		var processed time.Time
-		for i, told := range entries {
-			if body, ok := bodies[told.Index]; ok {
-				d.Opened(told.Entry.Author, told.Entry.ID, body, "")
-				if told.Entry.Author != cfg.Self { // a requester may get a detail twice
-					d.Opened(told.Entry.Author, told.Entry.ID, body, "")
+		for i, verified := range entries {
+			if body, ok := bodies[verified.Index]; ok {
+				d.Opened(verified.Entry.Author, verified.Entry.ID, body, "")
+				if verified.Entry.Author != cfg.Self { // a requester may get a detail twice
+					d.Opened(verified.Entry.Author, verified.Entry.ID, body, "")
 				}
 			}
 			d.Entries(entries[i : i+1])
-			if at := told.Leaf.At(); at.Sub(processed) >= 500*time.Millisecond || i == len(entries)-1 {
+			if at := verified.Leaf.At(); at.Sub(processed) >= 500*time.Millisecond || i == len(entries)-1 {
 				check(d.Process(t.Context()))
 				processed = at
 			}

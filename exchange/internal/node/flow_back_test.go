@@ -114,7 +114,7 @@ func startFlowBack(t testing.TB, beforeStart ...func(testing.TB, *flowBack)) *fl
 
 	rule := mustRead(t, filepath.Join(examples, "rule.yaml"))
 	check(t, os.WriteFile(filepath.Join(holder.Rules, "flow-back.yaml"), rule, 0o600))
-	check(t, f.Site(demodata.Minzheng).SignRules(got(f.Nodes[demodata.Minzheng].Components().Publisher.RuleStanding(t.Context()))(t), nodetest.Now()))
+	check(t, f.Site(demodata.Minzheng).SignRules(got(f.Nodes[demodata.Minzheng].Components().Publisher.RuleSnapshot(t.Context()))(t), nodetest.Now()))
 	got(f.Nodes[demodata.Minzheng].Components().Publisher.Publish(t.Context()))(t)
 	f.Sync(t, f.All()...)
 	f.q = exchange.Question{Holder: demodata.Minzheng, Item: recipients, Operator: "op-0417", Case: "ZJ-FLOW-BACK",

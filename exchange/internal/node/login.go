@@ -46,8 +46,8 @@ func (n *Node) serveLogin(w http.ResponseWriter, r *http.Request) {
 	adminauth.Respond(w, oneTime{code})
 }
 
-// DomainSuspension separates signatures of suspensions from all others.
-const DomainSuspension = "xinqiao/suspension/v1"
+// domainSuspension separates signatures of suspensions from all others.
+const domainSuspension = "xinqiao/suspension/v1"
 
 const suspendPath = "/suspensions"
 
@@ -58,12 +58,12 @@ func SuspendBy(ctx context.Context, c *http.Client, node string, by rule.Signer,
 	if err != nil {
 		return nil, err
 	}
-	_, err = adminauth.Send(ctx, c, node, suspendPath, DomainSuspension, about, by, &gone)
+	_, err = adminauth.Send(ctx, c, node, suspendPath, domainSuspension, about, by, &gone)
 	return gone, err
 }
 
 func (n *Node) serveSuspension(w http.ResponseWriter, r *http.Request) {
-	by, about, ok := n.admins.Authenticate(w, r, DomainSuspension)
+	by, about, ok := n.admins.Authenticate(w, r, domainSuspension)
 	if !ok {
 		return
 	}

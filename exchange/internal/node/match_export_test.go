@@ -46,7 +46,7 @@ func AskAsNode(ctx context.Context, n *Node, key string, q exchange.Question) (e
 // SendChunk sends a roll of one chunk past the requester's own gate, as a dishonest node would.
 func SendChunk(ctx context.Context, n *Node, to exchange.Dept, admission string, file []byte) error {
 	entry, errID := ledger.ParseID(admission)
-	holder, err := n.services.Party.ActiveRecipient(ctx, "test", to)
+	holder, err := n.services.Member.ActiveRecipient(ctx, "test", to)
 	if err := errors.Join(errID, err); err != nil {
 		return err
 	}

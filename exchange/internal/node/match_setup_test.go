@@ -127,7 +127,7 @@ func (m *matching) configure(t testing.TB, f *flowBack) {
 	}
 	site := f.Site(demodata.Zhujian)
 	replaceInFile(t, site.Config, "\noperators:\n", operators)
-	check(t, site.SignRoster(nil, got(governance.FoundingStanding(f.Config(t, demodata.Zhujian).Genesis))(t), m.Now()))
+	check(t, site.SignRoster(nil, got(governance.GenesisSnapshot(f.Config(t, demodata.Zhujian).Genesis))(t), m.Now()))
 }
 
 func replaceInFile(t testing.TB, path, old, with string) {
@@ -166,7 +166,7 @@ func (m *matching) share(t *testing.T) {
 }
 
 func (m *matching) publish(t *testing.T, dept exchange.Dept) {
-	check(t, m.Site(dept).SignRules(got(m.Nodes[dept].Components().Publisher.RuleStanding(t.Context()))(t), m.Now()))
+	check(t, m.Site(dept).SignRules(got(m.Nodes[dept].Components().Publisher.RuleSnapshot(t.Context()))(t), m.Now()))
 	got(m.Nodes[dept].Components().Publisher.Publish(t.Context()))(t)
 }
 

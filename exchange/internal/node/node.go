@@ -12,7 +12,7 @@ import (
 	"xinqiao/exchange/internal/broker"
 	"xinqiao/exchange/internal/console"
 	"xinqiao/exchange/internal/core/jobs"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/node/adminauth"
 	"xinqiao/exchange/internal/node/assemble"
@@ -98,7 +98,7 @@ func start(ctx context.Context, cfg host.Config, o host.Options, role standby.Ro
 	n.host.DiskChecked = role.DiskChecked
 	n.codes = console.NewCodes(n.host.Clock)
 	n.systemLog = systemlog.New(n.host)
-	n.admins = adminauth.New(n.host, n.blocked, func() *party.Party { return n.services.Party })
+	n.admins = adminauth.New(n.host, n.blocked, func() *local.Member { return n.services.Member })
 	unlock := func() {}
 	defer func() { unlock() }()
 	err := runSteps([]step{
@@ -124,7 +124,7 @@ func start(ctx context.Context, cfg host.Config, o host.Options, role standby.Ro
 			{"exchange", func() error { return n.openBroker(run) }},
 			{"restore", func() error { return n.restored.open(n) }},
 			{"services", n.openDomains},
-			{"records", func() error { return n.services.Party.DB.Migrate(ctx, n.host.Log) }},
+			{"records", func() error { return n.services.Member.DB.Migrate(ctx, n.host.Log) }},
 			{"web", func() error { return n.openWeb(run) }},
 			{"portal", n.openPortal},
 			{"run", func() error { return n.run(run) }},

@@ -49,7 +49,7 @@ func olderCatalogue(t *testing.T, n *network) {
 		write(file)
 		n.Start(t, dept)
 		n.Ready(t)
-		s := got(admin.Standing().Call(soon(t), n.Admin(t, dept), admin.StandingQuery{Catalogue: true}))(t)
+		s := got(admin.Snapshot().Call(soon(t), n.Admin(t, dept), admin.SnapshotQuery{Catalogue: true}))(t)
 		return s.Catalogue.Entry(dept, file.Item).CatalogueItem
 	}
 
@@ -106,7 +106,7 @@ func olderSignedFiles(t *testing.T, n *network) {
 	cfg, site := n.Config(t, dept), n.Site(dept)
 	path := filepath.Join(cfg.Rules, "civil-marriage-record.yaml")
 	original := string(mustRead(t, path))
-	standing := func() governance.Standing { return got(n.Nodes[dept].Components().Publisher.RuleStanding(soon(t)))(t) }
+	snapshot := func() governance.Snapshot { return got(n.Nodes[dept].Components().Publisher.RuleSnapshot(soon(t)))(t) }
 	withRetention := func(period string) string { return strings.Replace(original, "P30D", period, 1) }
 	withOperators := func(ids ...exchange.Operator) host.Config {
 		c := cfg
@@ -118,7 +118,7 @@ func olderSignedFiles(t *testing.T, n *network) {
 	}
 	publish := func(text string, c host.Config) {
 		check(t, os.WriteFile(path, []byte(text), 0o600))
-		check(t, errors.Join(site.SignRules(standing(), n.Now()), site.SignRoster(c.Operators, standing(), n.Now())))
+		check(t, errors.Join(site.SignRules(snapshot(), n.Now()), site.SignRoster(c.Operators, snapshot(), n.Now())))
 		got(n.Nodes[dept].Components().Publisher.Publish(soon(t)))(t)
 		got(n.Nodes[dept].Components().Publisher.PublishRoster(soon(t)))(t)
 	}
@@ -142,21 +142,21 @@ func olderSignedFiles(t *testing.T, n *network) {
 			t.Error("it is signed without a confirmation")
 		}
 	}
-	rules := func(s governance.Standing, text string) *governance.Signing {
+	rules := func(s governance.Snapshot, text string) *governance.Signing {
 		check(t, os.WriteFile(path, []byte(text), 0o600))
 		return &got(governance.Signings(gm.Emmansun(), dept, cfg.Rules, s, n.Now(), n.Now().AddDate(1, 0, 0)))(t)[0]
 	}
-	roster := func(s governance.Standing, ids ...exchange.Operator) *governance.Signing {
+	roster := func(s governance.Snapshot, ids ...exchange.Operator) *governance.Signing {
 		next := got(host.NextRoster(gm.Emmansun(), withOperators(ids...), s, n.Now(), n.Now().AddDate(1, 0, 0)))(t)
 		return &next.Signing
 	}
-	s := standing()
+	s := snapshot()
 	wantRevived(rules(s, withRetention("P29D")+"# and a later edit\n"), "minzheng-marriage-01 retain")
 	wantRevived(rules(s, withRetention("P26D")))
 	wantRevived(roster(s, "first", "leaver", "third"), "leaver")
 	wantRevived(roster(s, "third"))
 
-	stopped := got(governance.FoundingStanding(cfg.Genesis))(t) // it cannot tell what is new
+	stopped := got(governance.GenesisSnapshot(cfg.Genesis))(t) // it cannot tell what is new
 	wantRevived(rules(stopped, withRetention("P29D")), "minzheng-marriage-01 retain")
 	wantRevived(roster(stopped, "first", "leaver"), "leaver")
 
@@ -172,8 +172,8 @@ func olderSignedFiles(t *testing.T, n *network) {
 	if !errors.Is(errRules, governance.ErrForked) || !errors.Is(errRoster, governance.ErrForked) {
 		t.Errorf("publishing the rules gives %v, and the roster %v", errRules, errRoster)
 	}
-	wantRevived(rules(standing(), withRetention("P29D")), "minzheng-marriage-01 retain")
-	wantRevived(roster(standing(), "leaver"), "leaver")
+	wantRevived(rules(snapshot(), withRetention("P29D")), "minzheng-marriage-01 retain")
+	wantRevived(roster(snapshot(), "leaver"), "leaver")
 	publish(original, cfg)
 }
 

@@ -17,7 +17,7 @@ func OwnCorrections(n *Node) citizen.Corrections { return n.front.Portal.Correct
 
 // UncheckedRequests lets a dishonest node send any request in a person's name.
 func UncheckedRequests(n *Node) *ownrequest.Service {
-	return ownrequest.New(ownrequest.Config{Party: n.services.Party, Consents: n.services.Consents,
+	return ownrequest.New(ownrequest.Config{Member: n.services.Member, Consents: n.services.Consents,
 		Ask: broker.OwnRequestsOf(n.broker).Ask, Send: n.domains.citizen.Network.Send})
 }
 

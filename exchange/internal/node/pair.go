@@ -164,13 +164,13 @@ func (p *pair) passiveAdmin() *admin.Server {
 	admin.SubmitOrder().Handle(s, func(ctx context.Context, _ admin.Principal, order []byte) ([]admin.Ordered, error) {
 		return c.Submit(ctx, order)
 	})
-	admin.Standing().Handle(s,
-		func(ctx context.Context, _ admin.Principal, q admin.StandingQuery) (governance.Standing, error) {
+	admin.Snapshot().Handle(s,
+		func(ctx context.Context, _ admin.Principal, q admin.SnapshotQuery) (governance.Snapshot, error) {
 			q.Uses = false // they are optional, and only the active host has them
-			if q != (admin.StandingQuery{}) {
-				return governance.Standing{}, p.elsewhere()
+			if q != (admin.SnapshotQuery{}) {
+				return governance.Snapshot{}, p.elsewhere()
 			}
-			return c.Standing(ctx)
+			return c.Snapshot(ctx)
 		})
 	return s
 }

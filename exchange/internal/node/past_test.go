@@ -11,7 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/demo"
 	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/scenario/nodetest"
@@ -59,10 +59,10 @@ func pastDecisions(t *testing.T, n *network) {
 	erased := uint64(0)
 	for _, dept := range n.All() {
 		r := replay(dept, n.Config(t, dept).Rules)
-		if len(r.Flips) > 0 || r.Unjudged[party.GapFacts]+r.Unjudged[party.GapAltered] > 0 {
+		if len(r.Flips) > 0 || r.Unjudged[local.GapFacts]+r.Unjudged[local.GapAltered] > 0 {
 			t.Errorf("%s under its present rules: %+v", dept, r)
 		}
-		if erased += r.Unjudged[party.GapErased]; (dept == demodata.Minzheng || dept == demodata.Zhujian) &&
+		if erased += r.Unjudged[local.GapErased]; (dept == demodata.Minzheng || dept == demodata.Zhujian) &&
 			r.Decisions < 20 {
 			t.Errorf("%s has judged %d decisions again", dept, r.Decisions)
 		}

@@ -48,11 +48,11 @@ func publishedAndRead(t *testing.T, n *network) {
 		}
 	}
 	t.Logf("found at every node after %v", time.Since(began))
-	standing, err := here.Components().Publisher.RuleStanding(soon(t))
+	snapshot, err := here.Components().Publisher.RuleSnapshot(soon(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := n.Site(demodata.Renshe).SignRules(standing, nodetest.Now()); err != nil {
+	if err := n.Site(demodata.Renshe).SignRules(snapshot, nodetest.Now()); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := here.Components().Publisher.Publish(soon(t)); err != nil {

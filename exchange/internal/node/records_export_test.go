@@ -21,7 +21,7 @@ var updateRestoreTable = flag.Bool("update", false, "rewrite what is generated f
 // CheckRecordKinds compares the store's kinds of record with a node's tables and their owners, and the owners with what
 // the manual and the command restore say about them.
 func CheckRecordKinds(t *testing.T, n *Node) {
-	p := n.services.Party
+	p := n.services.Member
 	tables := p.DB.Declarations()
 	for _, db := range n.dbs {
 		tables = append(tables, db.Declarations()...)

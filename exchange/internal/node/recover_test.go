@@ -13,14 +13,14 @@ import (
 	"xinqiao/ledger"
 )
 
-// standingOf is a five-voter ledger's standing as dept gives it.
-func standingOf(dept exchange.Dept, change func(*governance.StandingNode)) governance.Standing {
-	s := governance.Standing{Origin: "a/ledger", Seq: 3, Node: governance.StandingNode{Department: dept, Size: 100, Root: strings.Repeat("ab", 32), Term: 4, Index: 40}}
+// standingOf is a five-voter ledger's snapshot as dept gives it.
+func standingOf(dept exchange.Dept, change func(*governance.SnapshotNode)) governance.Snapshot {
+	s := governance.Snapshot{Origin: "a/ledger", Seq: 3, Node: governance.SnapshotNode{Department: dept, Size: 100, Root: strings.Repeat("ab", 32), Term: 4, Index: 40}}
 	for _, d := range []exchange.Dept{demodata.Gongan, demodata.Minzheng, demodata.Zhujian, demodata.Renshe,
 		demodata.Shuiwu} {
-		s.Members = append(s.Members, governance.StandingMember{Department: d, Member: ledger.Member{Name: "n", Voter: true}, Active: true, Version: 7, CertActive: true, Vote: governance.Votes})
+		s.Members = append(s.Members, governance.SnapshotMember{Department: d, Member: ledger.Member{Name: "n", Voter: true}, Active: true, Version: 7, CertActive: true, Vote: governance.Votes})
 	}
-	s.Members = append(s.Members, governance.StandingMember{Department: demodata.Weijian, Member: ledger.Member{Name: "n"}, Active: true, Version: 8, Vote: governance.Replicates})
+	s.Members = append(s.Members, governance.SnapshotMember{Department: demodata.Weijian, Member: ledger.Member{Name: "n"}, Active: true, Version: 8, Vote: governance.Replicates})
 	change(&s.Node)
 	return s
 }
@@ -30,20 +30,20 @@ func standingOf(dept exchange.Dept, change func(*governance.StandingNode)) gover
 // signed where a majority is left or somebody was overlooked.
 func TestRecoveryChooses(t *testing.T) {
 	t.Parallel()
-	same := func(*governance.StandingNode) {}
+	same := func(*governance.SnapshotNode) {}
 	lost := func(d ...exchange.Dept) governance.Lost { return governance.Lost{Voters: d, Reason: "a fire"} }
 	three := lost(demodata.Zhujian, demodata.Renshe, demodata.Shuiwu)
 	for _, c := range []struct {
 		what            string
-		gongan, minzhen func(*governance.StandingNode)
+		gongan, minzhen func(*governance.SnapshotNode)
 		want            exchange.Dept
 		size            uint64
 	}{
-		{"a longer log", same, func(n *governance.StandingNode) { n.Index++ }, demodata.Minzheng, 100},
-		{"a later term", func(n *governance.StandingNode) { n.Term, n.Index = 5, 1 }, func(n *governance.StandingNode) { n.Index++ }, demodata.Gongan, 100},
-		{"who has verified more is who it is compared with", func(n *governance.StandingNode) { n.Size, n.Root = 101, strings.Repeat("cd", 32) }, func(n *governance.StandingNode) { n.Index++ }, demodata.Minzheng, 101},
+		{"a longer log", same, func(n *governance.SnapshotNode) { n.Index++ }, demodata.Minzheng, 100},
+		{"a later term", func(n *governance.SnapshotNode) { n.Term, n.Index = 5, 1 }, func(n *governance.SnapshotNode) { n.Index++ }, demodata.Gongan, 100},
+		{"who has verified more is who it is compared with", func(n *governance.SnapshotNode) { n.Size, n.Root = 101, strings.Repeat("cd", 32) }, func(n *governance.SnapshotNode) { n.Index++ }, demodata.Minzheng, 101},
 	} {
-		s, changes, err := governance.RecoveryOf([]governance.Standing{standingOf(demodata.Gongan, c.gongan), standingOf(demodata.Minzheng, c.minzhen)}, three)
+		s, changes, err := governance.RecoveryOf([]governance.Snapshot{standingOf(demodata.Gongan, c.gongan), standingOf(demodata.Minzheng, c.minzhen)}, three)
 		if err != nil {
 			t.Fatalf("%s: %v", c.what, err)
 		}
@@ -68,16 +68,16 @@ func TestRecoveryChooses(t *testing.T) {
 	}
 	withdrawn := three
 	withdrawn.Withdraw = true
-	if _, changes, err := governance.RecoveryOf([]governance.Standing{standingOf(demodata.Gongan, same), standingOf(demodata.Minzheng, same)}, withdrawn); err != nil || len(changes) != 4 || changes[3].Action != ledger.Withdraw {
+	if _, changes, err := governance.RecoveryOf([]governance.Snapshot{standingOf(demodata.Gongan, same), standingOf(demodata.Minzheng, same)}, withdrawn); err != nil || len(changes) != 4 || changes[3].Action != ledger.Withdraw {
 		t.Errorf("withdrawn: %+v, %v", changes, err)
 	}
 
-	both := []governance.Standing{standingOf(demodata.Gongan, same), standingOf(demodata.Minzheng, same)}
+	both := []governance.Snapshot{standingOf(demodata.Gongan, same), standingOf(demodata.Minzheng, same)}
 	other := standingOf(demodata.Minzheng, same)
 	other.Origin = "b/ledger"
 	for _, c := range []struct {
 		what      string
-		standings []governance.Standing
+		snapshots []governance.Snapshot
 		lost      governance.Lost
 		kind      error
 	}{
@@ -89,13 +89,13 @@ func TestRecoveryChooses(t *testing.T) {
 		{"one that never voted is lost", both, lost(demodata.Zhujian, demodata.Renshe, demodata.Shuiwu, demodata.Weijian), governance.ErrNotLost},
 		{"one that is unknown is lost", both, lost(demodata.Zhujian, demodata.Renshe, demodata.Shuiwu, "huanbao"),
 			governance.ErrNotLost},
-		{"a leader is known", []governance.Standing{both[0], standingOf(demodata.Minzheng,
-			func(n *governance.StandingNode) { n.Leader = demodata.Shuiwu })}, three, governance.ErrNotLost},
-		{"two ledgers", []governance.Standing{both[0], other}, three, governance.ErrRecovery},
-		{"a standing without a node", []governance.Standing{both[0], standingOf("", same)}, three, nil},
+		{"a leader is known", []governance.Snapshot{both[0], standingOf(demodata.Minzheng,
+			func(n *governance.SnapshotNode) { n.Leader = demodata.Shuiwu })}, three, governance.ErrNotLost},
+		{"two ledgers", []governance.Snapshot{both[0], other}, three, governance.ErrRecovery},
+		{"a standing without a node", []governance.Snapshot{both[0], standingOf("", same)}, three, nil},
 		{"no reason", both, governance.Lost{Voters: three.Voters}, ledger.ErrFormat},
 	} {
-		if _, _, err := governance.RecoveryOf(c.standings, c.lost); err == nil || c.kind != nil &&
+		if _, _, err := governance.RecoveryOf(c.snapshots, c.lost); err == nil || c.kind != nil &&
 			!errors.Is(err, c.kind) {
 			t.Errorf("%s: %v", c.what, err)
 		}

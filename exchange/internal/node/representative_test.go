@@ -128,8 +128,8 @@ func (r *representing) setUp(t *testing.T) {
 	authority := reorganisation{r.centre, r.AuthorityKeys(t)}
 	baseline := strings.Replace(string(mustRead(t, "../demo/rules/baseline.yaml")), "relationships:\n", listed, 1)
 	setBaseline := func(text string) {
-		standing := authority.standing(t, demodata.Renshe, admin.StandingQuery{})
-		authority.order(t, standing, got(standing.NewBaseline([]byte(text)))(t))
+		snapshot := authority.standing(t, demodata.Renshe, admin.SnapshotQuery{})
+		authority.order(t, snapshot, got(snapshot.NewBaseline([]byte(text)))(t))
 	}
 	setBaseline(strings.Replace(baseline, "organisations, fields: [actor_no", "organisations, fields: [actor_nr", 1))
 	wantMissing := func(cause string) {

@@ -57,7 +57,7 @@ type restored struct {
 func (r *restored) open(n *Node) (err error) {
 	r.node, r.config, r.done = n, n.host.Config, make(chan struct{})
 	r.checked = make(chan struct{})
-	r.guard = systemlog.NewGuard(n.host, n.services.Party.DB)
+	r.guard = systemlog.NewGuard(n.host, n.services.Member.DB)
 	r.systems.Store(&systemlog.Filtered{})
 	db := n.newDB()
 	if r.detector, err = rollback.Open(n.host, db); err != nil {
@@ -72,8 +72,8 @@ func (r *restored) open(n *Node) (err error) {
 	n.sources.Servers.History = r.history
 	n.sources.Servers.AwaitCurrent = r.awaitReconciled
 	n.host.BeforeAppend = r.detector.BeforeAppend
-	n.services.Party.Trace = r.tracer.Trace
-	n.services.Party.Mark = r.tracer.Mark
+	n.services.Member.Trace = r.tracer.Trace
+	n.services.Member.Mark = r.tracer.Mark
 	n.services.Recovery.AwaitCheck = r.awaitCheck
 	if host.RecordsLost(r.config) || n.cluster.Replica.Rejoins() {
 		r.block(notCaughtUp)
@@ -137,7 +137,7 @@ func (r *restored) check(ctx context.Context) error {
 	if err := r.node.cluster.SyncWithLeader(ctx); err != nil || r.isChecked() {
 		return err
 	}
-	if err := errors.Join(r.detector.Check(ctx, r.node.services.Party), r.readState()); err != nil {
+	if err := errors.Join(r.detector.Check(ctx, r.node.services.Member), r.readState()); err != nil {
 		return err
 	}
 	if err := (signedSystems{r.node}).apply(); err != nil { // the ledger may have been behind at the start
@@ -156,7 +156,7 @@ func (r *restored) advance(ctx context.Context) {
 func (r *restored) expire(ctx context.Context) {
 	h := r.node.host
 	ctx = agreed.With(ctx, r.node.cluster.Clock.Agreed)
-	r.node.services.Party.Lifecycle.ExpireLoop(ctx, h.Log, h.Clock, r.await)
+	r.node.services.Member.Lifecycle.ExpireLoop(ctx, h.Log, h.Clock, r.await)
 }
 
 func (r *restored) block(cause string) {
@@ -221,10 +221,10 @@ func (r *restored) reconcile(ctx context.Context) error {
 		}
 	}
 	restore := lifecycle.Restore{Entries: state.Entries, VaultLost: state.VaultLost}
-	if err := r.tracer.ReadMarks(ctx, n.services.Party, &restore); err != nil {
+	if err := r.tracer.ReadMarks(ctx, n.services.Member, &restore); err != nil {
 		return err
 	}
-	holds, err := n.services.Party.Lifecycle.Reconcile(ctx, restore)
+	holds, err := n.services.Member.Lifecycle.Reconcile(ctx, restore)
 	if err != nil {
 		return err
 	}
@@ -236,7 +236,7 @@ func (r *restored) reconcile(ctx context.Context) error {
 		return err
 	}
 	// The lost records may have begun a later epoch, whose backup must also notice the licences from now on.
-	return licence.BeginBackup(n.services.Party.DB, h.Clock())
+	return licence.BeginBackup(n.services.Member.DB, h.Clock())
 }
 
 func (r *restored) reconcileSystems(ctx context.Context, restore lifecycle.Restore) error {

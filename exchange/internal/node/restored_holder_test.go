@@ -104,7 +104,7 @@ func (r *representing) removedRecipient(t *testing.T) {
 	r.Stop(t, demodata.Weijian)
 	r.restoreGongan(t)
 	members := reorganisation{r.m.centre, r.signers(t, demodata.Zhujian, "../authority").keys["authority"]}
-	members.order(t, members.standing(t, demodata.Renshe, admin.StandingQuery{}),
+	members.order(t, members.standing(t, demodata.Renshe, admin.SnapshotQuery{}),
 		ledger.FactChange{Type: ledger.FactMember, Key: string(demodata.Weijian), Action: ledger.Withdraw})
 
 	var missing exchange.Missing

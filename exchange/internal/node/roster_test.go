@@ -32,7 +32,7 @@ func rosters(t *testing.T, n *network) {
 	was := n.Config(t, demodata.Zhujian).Operators
 	sign := func(now []host.Operator, at time.Time) {
 		t.Helper()
-		s, err := here.Components().Publisher.RuleStanding(soon(t))
+		s, err := here.Components().Publisher.RuleSnapshot(soon(t))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -119,7 +119,7 @@ func (n *network) reinstate(t *testing.T, id exchange.Operator, more ...host.Ope
 	}
 	cfg := n.Config(t, demodata.Zhujian)
 	cfg.Operators = append(cfg.Operators, more...)
-	s, err := n.Nodes[demodata.Zhujian].Components().Publisher.RuleStanding(soon(t))
+	s, err := n.Nodes[demodata.Zhujian].Components().Publisher.RuleSnapshot(soon(t))
 	check(err)
 	for _, role := range []string{"owner", "security"} {
 		dir := filepath.Join(filepath.Dir(n.Site(demodata.Zhujian).Config), role)

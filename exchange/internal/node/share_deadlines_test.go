@@ -45,9 +45,9 @@ func watchedShares(t *testing.T, n *network) {
 		demodata.Minzheng: {resumed: true, untouched: false},
 		demodata.Gongan:   {resumed: true},
 	} {
-		standing := got(node.WatchedShares(soon(t), n.Nodes[dept]))(t)
+		snapshot := got(node.WatchedShares(soon(t), n.Nodes[dept]))(t)
 		late := map[string]bool{}
-		for _, share := range got(standing.Shares(now.AddDate(0, 3, 0)))(t) {
+		for _, share := range got(snapshot.Shares(now.AddDate(0, 3, 0)))(t) {
 			if share.ID == resumed || share.ID == untouched {
 				late[share.ID] = share.Late > 0
 			}

@@ -43,8 +43,8 @@ func endedRequests(t *testing.T, provider, requester exchange.Dept, n int) (chan
 // floodOfShareSteps: a flood ends at its author's daily quota, which is named, and displaces nobody else's requests.
 func floodOfShareSteps(t *testing.T, n *network) {
 	listed := func() (flood int, others []string) {
-		raw := got(admin.Standing().Call(t.Context(), n.Admin(t, demodata.Gongan),
-			admin.StandingQuery{Shares: true}))(t)
+		raw := got(admin.Snapshot().Call(t.Context(), n.Admin(t, demodata.Gongan),
+			admin.SnapshotQuery{Shares: true}))(t)
 		for _, share := range got(raw.Shares.Shares(n.Now()))(t) {
 			if share.Scenario == "flood" {
 				flood++

@@ -21,7 +21,7 @@ func TestOutlivingGrant(t *testing.T) {
 	wanted := statutory.Grant{Suite: gm.Suite, ID: statutory.ID{1}, Provider: "minzheng", Requester: "zhujian", Class: "civil", Scenario: "s", Basis: "b",
 		Items:     []policy.GrantItem{{Item: "civil/marriage-record", Views: []exchange.View{{Field: "registry", Mode: exchange.Value}}, Purposes: []exchange.Purpose{"housing-eligibility"}}},
 		NotBefore: when.Unix(), NotAfter: when.AddDate(1, 0, 0).Unix()}
-	var s governance.ShareStanding
+	var s governance.ShareSnapshot
 	take := func(by exchange.Dept, step statutory.Step) {
 		t.Helper()
 		step.Suite, step.Request = gm.Suite, wanted.ID
@@ -29,7 +29,7 @@ func TestOutlivingGrant(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.Steps = append(s.Steps, governance.StandingStep{Content: b, By: by, At: when})
+		s.Steps = append(s.Steps, governance.SnapshotStep{Content: b, By: by, At: when})
 	}
 	grant := func(g statutory.Grant) {
 		t.Helper()
@@ -37,7 +37,7 @@ func TestOutlivingGrant(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.Grants = append(s.Grants, governance.StandingGrant{Content: b, By: g.Provider, Active: true})
+		s.Grants = append(s.Grants, governance.SnapshotGrant{Content: b, By: g.Provider, Active: true})
 	}
 	hash, err := wanted.Hash(gm.Emmansun())
 	if err != nil {

@@ -54,11 +54,11 @@ func giveKeys(t *testing.T, n *network) {
 	if cfg = n.Config(t, demodata.Zhujian); len(cfg.Systems) != 2 || cfg.Systems[1].Key != filepath.Join(dir, "counter.pem") || !cfg.Systems[0].Signed {
 		t.Fatalf("the systems read as %+v\n%s", cfg.Systems, changed)
 	}
-	standing, err := governance.FoundingStanding(cfg.Genesis)
+	snapshot, err := governance.GenesisSnapshot(cfg.Genesis)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := n.Site(demodata.Zhujian).SignRoster(nil, standing, n.Now()); err != nil {
+	if err := n.Site(demodata.Zhujian).SignRoster(nil, snapshot, n.Now()); err != nil {
 		t.Fatal(err)
 	}
 }

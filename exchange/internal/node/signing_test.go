@@ -80,11 +80,11 @@ func (n *network) newRules(t *testing.T, answer exchange.Answer) {
 // signRules has a department's two administrators sign its rules, and its node publish them.
 func (n *network) signRules(t *testing.T, dept exchange.Dept, version uint64) {
 	t.Helper()
-	standing, err := governance.FoundingStanding(n.Config(t, dept).Genesis)
+	snapshot, err := governance.GenesisSnapshot(n.Config(t, dept).Genesis)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := n.Site(dept).SignRules(standing, nodetest.Now()); err != nil {
+	if err := n.Site(dept).SignRules(snapshot, nodetest.Now()); err != nil {
 		t.Fatal(err)
 	}
 	list, err := n.Nodes[dept].Components().Publisher.Publish(soon(t))
@@ -142,7 +142,7 @@ func TestSecondSigner(t *testing.T) {
 		}
 	}
 	keys := map[exchange.AdminRole]*keyring.Keyring{}
-	s := governance.Standing{Origin: "test", Rules: &governance.RuleStanding{}, Members: []governance.StandingMember{{Department: demodata.Minzheng, Active: true}}}
+	s := governance.Snapshot{Origin: "test", Rules: &governance.RuleSnapshot{}, Members: []governance.SnapshotMember{{Department: demodata.Minzheng, Active: true}}}
 	for _, role := range []exchange.AdminRole{exchange.OwnerAdmin, exchange.SecurityAdmin, exchange.SystemAdmin} {
 		k, err := keyring.Generate(e)
 		must(err)

@@ -66,12 +66,12 @@ func (r reorganisation) run(t *testing.T) {
 	t.Run("retired administrators' bundles verify", r.retirement)
 }
 
-func (r reorganisation) standing(t *testing.T, at exchange.Dept, q admin.StandingQuery) governance.Standing {
+func (r reorganisation) standing(t *testing.T, at exchange.Dept, q admin.SnapshotQuery) governance.Snapshot {
 	t.Helper()
-	return got(admin.Standing().Call(t.Context(), r.Admin(t, at), q))(t)
+	return got(admin.Snapshot().Call(t.Context(), r.Admin(t, at), q))(t)
 }
 
-func (r reorganisation) order(t *testing.T, s governance.Standing, changes ...ledger.FactChange) {
+func (r reorganisation) order(t *testing.T, s governance.Snapshot, changes ...ledger.FactChange) {
 	t.Helper()
 	if err := s.Proven(gm.Emmansun(), r.authority.SignKeys(), changes); err != nil {
 		t.Fatal(err)
@@ -88,7 +88,7 @@ func (r reorganisation) order(t *testing.T, s governance.Standing, changes ...le
 // move signs a succession. Without items and matters, it moves everything.
 func (r reorganisation) move(t *testing.T, m governance.Move) {
 	t.Helper()
-	s := r.standing(t, demodata.Renshe, admin.StandingQuery{Estates: true})
+	s := r.standing(t, demodata.Renshe, admin.SnapshotQuery{Estates: true})
 	if m.Items == nil && m.Matters == nil {
 		m.Items, m.Matters = s.Movable(m.From)
 	}
@@ -105,9 +105,9 @@ func (r reorganisation) findings(t *testing.T, dept exchange.Dept, reason mainta
 	return found
 }
 
-func (r reorganisation) draft(t *testing.T, dept exchange.Dept) (paths []string, s governance.Standing) {
+func (r reorganisation) draft(t *testing.T, dept exchange.Dept) (paths []string, s governance.Snapshot) {
 	t.Helper()
-	s = r.standing(t, dept, admin.StandingQuery{Estates: true})
+	s = r.standing(t, dept, admin.SnapshotQuery{Estates: true})
 	return got(inherit.Draft(r.Config(t, dept), s, t.TempDir(), r.Now()))(t), s
 }
 
@@ -119,14 +119,14 @@ func (r reorganisation) lostSigners(t *testing.T) {
 	form, q := r.people.HousingAbout(10, 400)
 	earlier := r.ask(t, demodata.Zhujian, &form, q)
 	operators := append(r.Config(t, demodata.Zhujian).Operators, host.Operator{ID: "planted", Role: "case_handler"})
-	withRules := admin.StandingQuery{Rules: true}
+	withRules := admin.SnapshotQuery{Rules: true}
 	if err := r.Site(demodata.Zhujian).SignRoster(operators, r.standing(t, demodata.Zhujian, withRules),
 		r.Now()); err != nil {
 		t.Fatal(err)
 	}
 	r.Skew.Add(int64(2 * time.Second)) // an administrator's end counts in seconds
 
-	s := r.standing(t, demodata.Gongan, admin.StandingQuery{})
+	s := r.standing(t, demodata.Gongan, admin.SnapshotQuery{})
 	m := s.Member(demodata.Zhujian)
 	root := got(cert.DecodePEM([]byte(got(governance.ReadGenesis(r.Config(t, demodata.Gongan).Genesis))(t).Root)))(t)
 	own := got(host.OpenCertified(r.Config(t, demodata.Zhujian), gm.Emmansun(), m.SignCert))(t)
@@ -134,7 +134,7 @@ func (r reorganisation) lostSigners(t *testing.T) {
 	signers := []exchange.Administrator{newAdministrator(t, "owner-9", exchange.OwnerAdmin),
 		newAdministrator(t, "security-9", exchange.SecurityAdmin)}
 	all := governance.Signers(m.Administrators, r.Now())
-	appoint := func(by rule.Signer, origin string, m governance.StandingMember, leave []string) (
+	appoint := func(by rule.Signer, origin string, m governance.SnapshotMember, leave []string) (
 		[]exchange.Administrator, error) {
 		a := got(m.Apply(gm.Emmansun(), origin, signers, leave, r.Now(), r.Now()))(t)
 		if err := a.Sign(by); err != nil {
@@ -235,7 +235,7 @@ func (r reorganisation) itemMoves(t *testing.T) {
 		t.Error("the objection to a moved item can be lifted")
 	}
 	r.order(t, s, got(s.ReviewCatalogue(demodata.Minzheng, nil))(t))
-	s = r.standing(t, demodata.Gongan, admin.StandingQuery{Catalogue: true})
+	s = r.standing(t, demodata.Gongan, admin.SnapshotQuery{Catalogue: true})
 	if e := s.Catalogue.Entry(demodata.Minzheng, demodata.MarriageRecord); e.MovedTo != demodata.Gongan {
 		t.Errorf("after a review: %+v", e)
 	}
@@ -306,7 +306,7 @@ func (r reorganisation) listsSurvive(t *testing.T) {
 	for _, dept := range []exchange.Dept{demodata.Shuiwu, demodata.Weijian} {
 		r.move(t, governance.Move{From: dept, To: demodata.Gongan})
 		r.Stop(t, dept)
-		r.order(t, r.standing(t, demodata.Renshe, admin.StandingQuery{}),
+		r.order(t, r.standing(t, demodata.Renshe, admin.SnapshotQuery{}),
 			ledger.FactChange{Type: ledger.FactMember, Key: string(dept), Action: ledger.Withdraw})
 	}
 	list, report := r.list(t, q.Subject)
@@ -338,7 +338,7 @@ func (r reorganisation) listsSurvive(t *testing.T) {
 
 // retirement pretends that the department has signed all its bundles again since it lost its signers.
 func (r reorganisation) retirement(t *testing.T) {
-	s := r.standing(t, demodata.Gongan, admin.StandingQuery{})
+	s := r.standing(t, demodata.Gongan, admin.SnapshotQuery{})
 	m := s.Member(demodata.Zhujian)
 	lost := slices.DeleteFunc(slices.Clone(m.Administrators), func(a exchange.Administrator) bool {
 		return a.Until == 0
@@ -352,7 +352,7 @@ func (r reorganisation) retirement(t *testing.T) {
 		func(a exchange.Administrator) bool { return a.Until != 0 })
 	r.order(t, s, m.Become(next))
 
-	s = r.standing(t, demodata.Gongan, admin.StandingQuery{})
+	s = r.standing(t, demodata.Gongan, admin.SnapshotQuery{})
 	m = s.Member(demodata.Zhujian)
 	lost[0].Until = 0
 	if _, err := m.Apply(gm.Emmansun(), s.Origin, lost[:1], nil, r.Now(), r.Now()); len(m.Retired) != len(lost) ||

@@ -190,8 +190,8 @@ func (l endpointList) wantDoctor(want ...string) {
 func (l endpointList) wantBrokenAtHolder(want ...string) {
 	l.t.Helper()
 	wait.Until(l.t, fmt.Sprint("the holder is warned of ", want), func() bool {
-		query := admin.StandingQuery{Rules: true, Uses: true}
-		s := got(admin.Standing().Call(soon(l.t), l.Admin(l.t, demodata.Minzheng), query))(l.t)
+		query := admin.SnapshotQuery{Rules: true, Uses: true}
+		s := got(admin.Snapshot().Call(soon(l.t), l.Admin(l.t, demodata.Minzheng), query))(l.t)
 		broken := impact.Breaks(s.Endpoints, impact.Rules(demodata.Minzheng, nil, l.Now()))
 		return slices.EqualFunc(broken, want, func(u impact.Use, id string) bool { return u.ID == id })
 	})

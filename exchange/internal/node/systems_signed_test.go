@@ -71,8 +71,8 @@ func signedSystems(t *testing.T, n *network, dept exchange.Dept) {
 	l.reload("")
 	l.want(http.StatusUnauthorized, "removed")
 	l.configure("catalogue")
-	standing := got(admin.Standing().Call(soon(t), n.Admin(t, dept), admin.StandingQuery{Rules: true}))(t)
-	if !strings.Contains(standing.Rules.SystemsError, "resolve its hold") {
+	snapshot := got(admin.Snapshot().Call(soon(t), n.Admin(t, dept), admin.SnapshotQuery{Rules: true}))(t)
+	if !strings.Contains(snapshot.Rules.SystemsError, "resolve its hold") {
 		t.Error("a removed system can be signed again without a confirmation")
 	}
 	check(t, l.publish())
@@ -114,9 +114,9 @@ func (l systemList) reload(scopes string) {
 }
 
 func (l systemList) next(now time.Time) *governance.Signing {
-	standing, err := admin.Standing().Call(soon(l.t), l.Admin(l.t, l.dept), admin.StandingQuery{Rules: true})
+	snapshot, err := admin.Snapshot().Call(soon(l.t), l.Admin(l.t, l.dept), admin.SnapshotQuery{Rules: true})
 	check(l.t, err)
-	next, err := governance.SystemSigning(gm.Emmansun(), l.dept, l.Config(l.t, l.dept).Rules, standing, now)
+	next, err := governance.SystemSigning(gm.Emmansun(), l.dept, l.Config(l.t, l.dept).Rules, snapshot, now)
 	check(l.t, err)
 	return next
 }

@@ -58,9 +58,9 @@ func giveUnits(t *testing.T, n *network) {
 	if err := os.WriteFile(filepath.Join(filepath.Dir(path), "town.json"), []byte(townNotice), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	standing, err := governance.FoundingStanding(cfg.Genesis)
+	snapshot, err := governance.GenesisSnapshot(cfg.Genesis)
 	if err == nil {
-		err = n.Site(demodata.Zhujian).SignRoster(nil, standing, n.Now())
+		err = n.Site(demodata.Zhujian).SignRoster(nil, snapshot, n.Now())
 	}
 	if err != nil {
 		t.Fatal(err)

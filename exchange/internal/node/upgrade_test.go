@@ -175,7 +175,7 @@ func (u upgrading) replacesDormantRule(t *testing.T) {
 			check(t, os.Remove(file))
 		}
 	}
-	check(t, site.SignRules(got(holder.Components().Publisher.RuleStanding(t.Context()))(t), u.Now()))
+	check(t, site.SignRules(got(holder.Components().Publisher.RuleSnapshot(t.Context()))(t), u.Now()))
 	published := got(admin.PublishRules().Call(t.Context(), u.Admin(t, demodata.Minzheng), admin.None{}))(t)
 	if !published[0].Changed || dormant() {
 		t.Errorf("the rules were not replaced: %+v", published)
@@ -186,7 +186,7 @@ func (u upgrading) replacesDormantRule(t *testing.T) {
 func (u upgrading) order(t *testing.T, changes ...ledger.FactChange) error {
 	t.Helper()
 	socket := u.Admin(t, demodata.Zhujian)
-	s := got(admin.Standing().Call(t.Context(), socket, admin.StandingQuery{}))(t)
+	s := got(admin.Snapshot().Call(t.Context(), socket, admin.SnapshotQuery{}))(t)
 	order := got(s.Order(gm.Emmansun(), u.authority, u.Now(), changes...))(t)
 	_, err := admin.SubmitOrder().Call(t.Context(), socket, order)
 	return err

@@ -54,13 +54,13 @@ func (n *Node) configureFrontends() error {
 		API: n.service.WithBackends(server.Config{Host: h.ReachedAs, Explain: n.explain, Population: h.Config.Population,
 			Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log, CursorKey: cursorKey, Observe: n.metrics.ObserveRequest,
 			Unavailable: n.blocked, Remark: n.restored.remark, DepartmentName: n.departmentName,
-			AcceptedBases: n.services.Party.AcceptedBases, StorageErr: h.Store.Err}),
+			AcceptedBases: n.services.Member.AcceptedBases, StorageErr: h.Store.Err}),
 		Console: console.Config{Self: h.Config.Department, Population: h.Config.Population,
 			Ledger: n.query.Console(), Audit: auditor, State: state, Login: n.codes,
 			Role: n.admins.Role, Read: n.cluster.Read, Engines: []gm.Engine{h.ID.Engine, h.ID.Second},
 			Members: n.witnessKeys, Explain: n.explain, Name: n.departmentName, Purpose: n.purposeName,
 			Traffic: auditor, Health: n.monitor,
-			Catalogue: n.services.Party, Clock: h.Clock, Log: h.Log, Observe: n.metrics.ObserveRequest}}
+			Catalogue: n.services.Member, Clock: h.Clock, Log: h.Log, Observe: n.metrics.ObserveRequest}}
 	for _, part := range n.domains.parts {
 		part.Mount(&n.front)
 	}
@@ -149,7 +149,7 @@ func faces(api, pages, rest http.Handler) http.Handler {
 func (n *Node) explain(code exchange.Code, tag string) (text, article, remedy string) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	law, err := n.services.Party.Law(ctx)
+	law, err := n.services.Member.Law(ctx)
 	if err != nil {
 		n.host.Log.Debug("failed to read the legal profile; the denial cites no article", "err", err)
 	}
@@ -200,7 +200,7 @@ func (n *Node) departmentName(dept exchange.Dept, tag string) string {
 func (n *Node) purposeName(p exchange.Purpose, tag string) string {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	base, err := n.services.Party.Baseline(ctx)
+	base, err := n.services.Member.Baseline(ctx)
 	if err != nil || base == nil {
 		return string(p) // its code says it as well
 	}

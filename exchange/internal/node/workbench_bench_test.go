@@ -87,7 +87,7 @@ func addClerk(b *testing.B, c *nodetest.Cluster) *keyring.Keyring {
 		"\noperators:\n- {id: clerk, role: case_handler, key: clerk}\n", 1)
 	if err := errors.Join(os.WriteFile(path, gm.MarshalPublicPEM(keys.SignPublic()), 0o600),
 		os.WriteFile(site.Config, []byte(config), 0o600),
-		site.SignRoster(nil, governance.Standing{Origin: c.Origin, Rules: &governance.RuleStanding{}},
+		site.SignRoster(nil, governance.Snapshot{Origin: c.Origin, Rules: &governance.RuleSnapshot{}},
 			time.Now())); err != nil {
 		b.Fatal(err)
 	}
@@ -121,8 +121,8 @@ func addRules(b *testing.B, c *nodetest.Cluster, n int) {
 		err = os.WriteFile(filepath.Join(dir, fmt.Sprint("rule-", i, ".yaml")), []byte(text), 0o600)
 	}
 	if err == nil {
-		err = c.Site(demodata.Zhujian).SignRules(governance.Standing{Origin: c.Origin,
-			Rules: &governance.RuleStanding{}}, time.Now())
+		err = c.Site(demodata.Zhujian).SignRules(governance.Snapshot{Origin: c.Origin,
+			Rules: &governance.RuleSnapshot{}}, time.Now())
 	}
 	if err != nil {
 		b.Fatal(err)

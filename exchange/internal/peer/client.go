@@ -44,7 +44,7 @@ type ClientConfig struct {
 type Client struct {
 	cfg       ClientConfig
 	transport *http.Transport
-	turns     turns
+	turns     concurrencyLimit
 	tenures   tenures
 	lookups   lookups
 	breaker   *breaker
@@ -117,9 +117,9 @@ func (c *Client) Ask(ctx context.Context, holder exchange.Dept, request []byte) 
 	return c.call(ctx, "peer.Ask", holder, pathAsk, request)
 }
 
-// Tell carries a sealed word about a correction to dept's node. nil means that it is kept
+// SendCorrection carries a sealed word about a correction to dept's node. nil means that it is kept
 // there.
-func (c *Client) Tell(ctx context.Context, dept exchange.Dept, word []byte) error {
+func (c *Client) SendCorrection(ctx context.Context, dept exchange.Dept, word []byte) error {
 	_, err := c.call(ctx, "peer.Tell", dept, pathCorrection, word)
 	return err
 }

@@ -394,7 +394,7 @@ func TestMalformedCallsAreRefusedAtTheDoor(t *testing.T) {
 			t.Errorf("%s: %v, status %d", name, got, status)
 		}
 	}
-	for route, limit := range map[string]int{pathAsk: maxAsk, pathFrame: maxFrame, pathCosign: maxSmall, pathCheckpoint: maxCheckpoint, pathHeads: maxSmall, pathMembers: maxSmall, pathNotes: maxSmall, pathStatus: maxSmall, pathLeaves: maxSmall, pathCorrection: maxWord, pathPiece: maxSmall} {
+	for route, limit := range map[string]int{pathAsk: maxAsk, pathFrame: maxFrame, pathCosign: maxSmall, pathCheckpoint: maxCheckpoint, pathHeads: maxSmall, pathMembers: maxSmall, pathNotes: maxSmall, pathStatus: maxSmall, pathLeaves: maxSmall, pathCorrection: maxCorrectionMessage, pathPiece: maxSmall} {
 		for name, body := range map[string]io.Reader{
 			"known length": bytes.NewReader(make([]byte, limit+1)),
 			"chunked":      io.MultiReader(bytes.NewReader(make([]byte, limit)), strings.NewReader("x")),

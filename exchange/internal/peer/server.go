@@ -31,7 +31,7 @@ type Asked interface {
 // Corrector hears what another department says about a value that one of the two gave the
 // other; exchange/internal/broker does.
 type Corrector interface {
-	Hear(ctx context.Context, from exchange.Dept, word []byte) error
+	Receive(ctx context.Context, from exchange.Dept, word []byte) error
 }
 
 // Files gives out the files that answers name, piece by piece; exchange/internal/broker does.
@@ -145,7 +145,7 @@ type Server struct {
 	cfg    ServerConfig
 	http   *http.Server
 	quota  *quota
-	pieces turns
+	pieces concurrencyLimit
 }
 
 // piecesAtOnce bounds how much of files is in memory for one department: a piece of 1 MiB,
@@ -171,7 +171,7 @@ func NewServer(cfg ServerConfig) *Server {
 	if cfg.ReadTimeout == 0 {
 		cfg.ReadTimeout = 10 * time.Second
 	}
-	s := &Server{cfg: cfg, quota: newQuota(cfg.PerDept, float64(cfg.FramesPerSecond), cfg.Clock), pieces: turns{atOnce: piecesAtOnce}}
+	s := &Server{cfg: cfg, quota: newQuota(cfg.PerDept, float64(cfg.FramesPerSecond), cfg.Clock), pieces: concurrencyLimit{atOnce: piecesAtOnce}}
 	s.http = &http.Server{
 		Handler:           http.HandlerFunc(s.serve),
 		ReadHeaderTimeout: cfg.ReadTimeout,
@@ -212,7 +212,7 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	from, known := r.Context().Value(peerKey{}).(exchange.Dept)
 	limit, found := limitsOf(r.URL.Path)
 	found = found && (r.URL.Path != pathStandby || from == s.cfg.Self)
-	if e := door(r, known, found); e != nil {
+	if e := checkCaller(r, known, found); e != nil {
 		s.refuse(w, r, from, e)
 		return
 	}
@@ -253,8 +253,8 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	s.write(w, http.StatusOK, answer)
 }
 
-// door refuses what is no call of a department to a route of this version.
-func door(r *http.Request, known, found bool) *exchange.Error {
+// checkCaller refuses what is no call of a department to a route of this version.
+func checkCaller(r *http.Request, known, found bool) *exchange.Error {
 	switch {
 	case !known:
 		return &exchange.Error{Kind: exchange.Unauthenticated, Code: exchange.CodeCredentials, Msg: "the connection belongs to no department"}
@@ -350,7 +350,7 @@ func (c *ServerConfig) call(ctx context.Context, from exchange.Dept, path string
 	case path == pathAsk && c.Asked != nil:
 		return c.Asked.Answer(ctx, from, body)
 	case path == pathCorrection && c.Corrector != nil:
-		return nil, c.Corrector.Hear(ctx, from, body)
+		return nil, c.Corrector.Receive(ctx, from, body)
 	case path == pathPiece && c.Files != nil:
 		return c.Files.Piece(ctx, from, body)
 	case path == pathDetails && c.Details != nil:

@@ -47,15 +47,15 @@ const withinShareHeader = "Xinqiao-Within-Share"
 
 // Limits of bodies, in bytes.
 const (
-	maxAsk        = 1 << 20       // a signed request
-	maxReply      = canon.MaxSize // a signed answer: nobody decodes a larger one
-	maxFrame      = ledger.MaxFrame
-	maxCheckpoint = 256 << 10 // a checkpoint with its cosignatures
-	maxSmall      = 4 << 10
-	maxWord       = 16 << 10                    // a sealed word about a correction
-	maxPiece      = exchange.PieceSize + 64<<10 // a sealed piece of a file
-	maxStandby    = 128 << 20                   // a transaction, or the configuration files
-	maxFailure    = 64 << 10
+	maxAsk               = 1 << 20       // a signed request
+	maxReply             = canon.MaxSize // a signed answer: nobody decodes a larger one
+	maxFrame             = ledger.MaxFrame
+	maxCheckpoint        = 256 << 10 // a checkpoint with its cosignatures
+	maxSmall             = 4 << 10
+	maxCorrectionMessage = 16 << 10                    // a sealed word about a correction
+	maxPiece             = exchange.PieceSize + 64<<10 // a sealed piece of a file
+	maxStandby           = 128 << 20                   // a transaction, or the configuration files
+	maxFailure           = 64 << 10
 )
 
 // limits of one route.
@@ -86,7 +86,7 @@ func limitsOf(path string) (l limits, ok bool) {
 	case pathStatus, pathFeatures, pathHealth:
 		return limits{maxSmall, maxSmall, 3 * time.Second}, true
 	case pathCorrection:
-		return limits{maxWord, maxSmall, 5 * time.Second}, true
+		return limits{maxCorrectionMessage, maxSmall, 5 * time.Second}, true
 	case pathPiece:
 		return limits{maxSmall, maxPiece, 30 * time.Second}, true
 	case pathRoll:

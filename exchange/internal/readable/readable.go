@@ -14,8 +14,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/broker"
 	"xinqiao/exchange/internal/core/glossary"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/ofd"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/seal"
 	"xinqiao/exchange/internal/readable/stamp"
 )
@@ -35,7 +35,7 @@ const fetchTimeout = 30 * time.Second
 
 // A Maker makes readable copies for its department.
 type Maker struct {
-	Party      *party.Party
+	Member     *local.Member
 	Department func(exchange.Dept) string // returns the Chinese name
 	SealRoots  seal.Roots
 }
@@ -59,15 +59,15 @@ func (m Maker) Make(ctx context.Context, c *broker.Copy) (archive []byte, hash s
 	if err := json.Unmarshal(content(notes, broker.AnnotationText), &a); err != nil {
 		return nil, "", err
 	}
-	names, err := glossary.Read(ctx, m.Party)
+	names, err := glossary.Read(ctx, m.Member)
 	if err != nil {
-		return nil, "", party.LedgerError(op, err)
+		return nil, "", local.LedgerError(op, err)
 	}
-	s := statement{Annotation: sum(m.Party.Engine, content(notes, broker.AnnotationBytes)),
-		Name: Document + path.Ext(file.Name()), Made: m.Party.Clock().UTC()}
+	s := statement{Annotation: sum(m.Member.Engine, content(notes, broker.AnnotationBytes)),
+		Name: Document + path.Ext(file.Name()), Made: m.Member.Clock().UTC()}
 	label := m.label(a, names, s.code())
 	if file.Type == ofd.MediaType {
-		label.Seals, err = seal.Verify(ctx, m.Party.Engine, m.SealRoots, bytes.NewReader(original), file.Size)
+		label.Seals, err = seal.Verify(ctx, m.Member.Engine, m.SealRoots, bytes.NewReader(original), file.Size)
 		if err != nil {
 			return nil, "", err
 		}
@@ -77,7 +77,7 @@ func (m Maker) Make(ctx context.Context, c *broker.Copy) (archive []byte, hash s
 	if err != nil {
 		return nil, "", refuse(err)
 	}
-	s.Hash = sum(m.Party.Engine, marked)
+	s.Hash = sum(m.Member.Engine, marked)
 	signed, err := m.sign(ctx, s)
 	if err != nil {
 		return nil, "", err
@@ -125,11 +125,11 @@ func sealLines(r exchange.SealReport) (lines []string) {
 
 // sign returns the statement, its signature and the certificates, in the forms that openssl takes.
 func (m Maker) sign(ctx context.Context, s statement) ([]broker.Note, error) {
-	fingerprint, key, err := m.Party.Signer(op)
+	fingerprint, key, err := m.Member.Signer(op)
 	if err != nil {
 		return nil, err
 	}
-	chain, err := listed(ctx, m.Party, m.Party.Self, fingerprint)
+	chain, err := listed(ctx, m.Member, m.Member.Self, fingerprint)
 	if err != nil {
 		return nil, err
 	}

@@ -11,7 +11,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/broker"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 )
 
 const domain = "xinqiao/readable/v1"
@@ -50,7 +50,7 @@ func forged(msg string, err error) error {
 
 // Verify checks that the annotation's recipient signed the document for this annotation, and returns the text that
 // its QR code should have. The caller verifies the annotation itself.
-func Verify(e gm.Engine, c Claim, identify party.Identify) (code string, err error) {
+func Verify(e gm.Engine, c Claim, identify local.Identify) (code string, err error) {
 	var a exchange.Annotation
 	var s statement
 	notes, err := broker.NotesOf(c.Signed)
@@ -79,18 +79,18 @@ func Verify(e gm.Engine, c Claim, identify party.Identify) (code string, err err
 }
 
 // ByRoot identifies the signing certificates under a root certificate, in DER.
-func ByRoot(root []byte) party.Identify {
+func ByRoot(root []byte) local.Identify {
 	return func(chain []byte, at time.Time) (string, gm.PublicKey, error) {
 		id, err := cert.Verify(root, chain, at)
 		if err == nil && id.Usage != cert.Signing {
-			err = party.ErrCertificate
+			err = local.ErrCertificate
 		}
 		return id.Dept, id.Key, err
 	}
 }
 
 // ByLedger identifies the signing certificates that the ledger still lists.
-func ByLedger(ctx context.Context, p *party.Party) party.Identify {
+func ByLedger(ctx context.Context, p *local.Member) local.Identify {
 	return func(chain []byte, at time.Time) (string, gm.PublicKey, error) {
 		dept, key, err := p.SigningCert(chain, at)
 		if err == nil {
@@ -101,15 +101,15 @@ func ByLedger(ctx context.Context, p *party.Party) party.Identify {
 }
 
 // listed returns the department's signing certificate with a fingerprint.
-func listed(ctx context.Context, p *party.Party, dept exchange.Dept, fingerprint gm.Digest) ([]byte, error) {
+func listed(ctx context.Context, p *local.Member, dept exchange.Dept, fingerprint gm.Digest) ([]byte, error) {
 	member, err := p.Member(ctx, dept)
 	if err != nil {
-		return nil, party.LedgerError(op, err)
+		return nil, local.LedgerError(op, err)
 	}
 	for _, pair := range member.Certs.Pairs() {
 		if p.Engine.Sum(pair.Sign) == fingerprint {
 			return pair.Sign, nil
 		}
 	}
-	return nil, party.ErrCertificate
+	return nil, local.ErrCertificate
 }

@@ -19,8 +19,8 @@ import (
 // employ publishes the housing department's configured roster with further operators.
 func (c counter) employ(t *testing.T, more ...host.Operator) {
 	t.Helper()
-	standing := must(c.Nodes[demodata.Zhujian].Components().Publisher.RuleStanding(t.Context()))(t)
-	must(0, c.Site(demodata.Zhujian).SignRoster(slices.Concat(c.Config(t, demodata.Zhujian).Operators, more), standing,
+	snapshot := must(c.Nodes[demodata.Zhujian].Components().Publisher.RuleSnapshot(t.Context()))(t)
+	must(0, c.Site(demodata.Zhujian).SignRoster(slices.Concat(c.Config(t, demodata.Zhujian).Operators, more), snapshot,
 		c.Now()))(t)
 	must(admin.PublishRoster().Call(t.Context(), c.Admin(t, demodata.Zhujian), admin.None{}))(t)
 	c.Sync(t, c.Running()...)
@@ -91,9 +91,9 @@ func (c counter) holderLeaves(t *testing.T) {
 	delivered := c.submitBy(t, handler, "ZJ-CASE-88")
 	c.Stop(t, demodata.Shuiwu)
 	pending := c.submitBy(t, handler, "ZJ-CASE-89")
-	standing := must(c.Nodes[demodata.Zhujian].Components().Cluster.Standing(t.Context()))(t)
+	snapshot := must(c.Nodes[demodata.Zhujian].Components().Cluster.Snapshot(t.Context()))(t)
 	withdrawal := ledger.FactChange{Type: ledger.FactMember, Key: string(demodata.Shuiwu), Action: ledger.Withdraw}
-	order := must(standing.Order(gm.Emmansun(), openKeyring(t, c.Cluster, "authority"), c.Now(), withdrawal))(t)
+	order := must(snapshot.Order(gm.Emmansun(), openKeyring(t, c.Cluster, "authority"), c.Now(), withdrawal))(t)
 	must(c.Nodes[demodata.Zhujian].Components().Cluster.Submit(t.Context(), order))(t)
 	c.Sync(t, c.Running()...)
 

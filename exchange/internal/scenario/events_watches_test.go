@@ -185,7 +185,8 @@ func eventsWatchEvidence(w eventsWorld, index uint64) {
 	w.must(err)
 	trust, err := verify.ParseTrust(raw)
 	w.must(err)
-	report, err := verify.Check(bytes.NewReader(file), int64(len(file)), trust, verify.Options{Judge: rejudge.New()})
+	report, err := verify.Check(bytes.NewReader(file), int64(len(file)), trust,
+		verify.Options{Evaluator: rejudge.New()})
 	w.must(err)
 	if text, _ := json.Marshal(report); !bytes.Contains(text, []byte(`"status:changed"`)) ||
 		!bytes.Contains(text, []byte(`"judged":true`)) {

@@ -29,7 +29,7 @@ func openKeyring(t *testing.T, c *nodetest.Cluster, owner string) *keyring.Keyri
 }
 
 // signRenewal signs a change that gives the authority new certificates for its present keys.
-func signRenewal(t *testing.T, c *nodetest.Cluster, standing governance.Standing) []byte {
+func signRenewal(t *testing.T, c *nodetest.Cluster, snapshot governance.Snapshot) []byte {
 	t.Helper()
 	root := must(cert.DecodePEM(must(os.ReadFile(filepath.Join(c.Dir, "ca", "root.pem")))(t)))(t)
 	ca := must(cert.OpenCA(root, openKeyring(t, c, "ca").TLSSigner()))(t)
@@ -39,8 +39,8 @@ func signRenewal(t *testing.T, c *nodetest.Cluster, standing governance.Standing
 	}
 	keys := openKeyring(t, c, "authority")
 	next := ledger.CertPair{Sign: issue(cert.Signing, keys.SignPublic()), Enc: issue(cert.Encryption, keys.EncPublic())}
-	changes := must(standing.RenewAuthority(gm.Emmansun(), []gm.PublicKey{keys.SignPublic()}, next, c.Now()))(t)
-	return must(standing.Order(gm.Emmansun(), keys, c.Now(), changes...))(t)
+	changes := must(snapshot.RenewAuthority(gm.Emmansun(), []gm.PublicKey{keys.SignPublic()}, next, c.Now()))(t)
+	return must(snapshot.Order(gm.Emmansun(), keys, c.Now(), changes...))(t)
 }
 
 // resubmitRenewal commits a renewal and submits it again at a stalled node, as happens when the leader's response is
@@ -48,7 +48,7 @@ func signRenewal(t *testing.T, c *nodetest.Cluster, standing governance.Standing
 func resubmitRenewal(t *testing.T, c *nodetest.Cluster, stalled exchange.Dept) (check func()) {
 	t.Helper()
 	current := c.Nodes[demodata.Zhujian]
-	order := signRenewal(t, c, must(current.Components().Cluster.Standing(t.Context()))(t))
+	order := signRenewal(t, c, must(current.Components().Cluster.Snapshot(t.Context()))(t))
 	want := must(current.Components().Cluster.Submit(t.Context(), order))(t)
 
 	behind := c.Nodes[stalled]
@@ -77,15 +77,15 @@ func resubmitRenewal(t *testing.T, c *nodetest.Cluster, stalled exchange.Dept) (
 // outdatedOrders submits changes from outdated snapshots at the leader and at each follower.
 func (c counter) outdatedOrders(t *testing.T) {
 	c.Sync(t)
-	replaced := must(c.Nodes[demodata.Zhujian].Components().Cluster.Standing(t.Context()))(t)
+	replaced := must(c.Nodes[demodata.Zhujian].Components().Cluster.Snapshot(t.Context()))(t)
 	must(c.Nodes[demodata.Zhujian].Components().Cluster.Submit(t.Context(), signRenewal(t, c.Cluster, replaced)))(t)
-	overtaken := must(c.Nodes[demodata.Zhujian].Components().Cluster.Standing(t.Context()))(t)
+	overtaken := must(c.Nodes[demodata.Zhujian].Components().Cluster.Snapshot(t.Context()))(t)
 	overtaken.Seq--
-	for cause, standing := range map[string]governance.Standing{
+	for cause, snapshot := range map[string]governance.Snapshot{
 		"not signed by a member":   replaced,
 		"the ledger has its frame": overtaken,
 	} {
-		order := signRenewal(t, c.Cluster, standing)
+		order := signRenewal(t, c.Cluster, snapshot)
 		for _, dept := range c.Running() {
 			_, err := admin.SubmitOrder().Call(t.Context(), c.Admin(t, dept), order)
 			if text := fmt.Sprint(err); !strings.Contains(text, "sign again") || !strings.Contains(text, cause) {

@@ -36,7 +36,7 @@ func TestSignedCases(t *testing.T) {
 	cluster := nodetest.NewWorkday(t)
 	c := signingCounter{counter{cluster, cluster.Clients[demodata.Zhujian].In("en")},
 		map[exchange.Operator]httpsig.Key{}}
-	standing := must(governance.FoundingStanding(c.Config(t, demodata.Zhujian).Genesis))(t)
+	snapshot := must(governance.GenesisSnapshot(c.Config(t, demodata.Zhujian).Genesis))(t)
 	operators := c.Config(t, demodata.Zhujian).Operators
 	for i, o := range operators {
 		if o.ID == handler || o.ID == supervisor {
@@ -45,14 +45,14 @@ func TestSignedCases(t *testing.T) {
 			must(0, os.WriteFile(operators[i].Key, gm.MarshalPublicPEM(key.Public()), 0o600))(t)
 		}
 	}
-	must(0, c.Site(demodata.Zhujian).SignRoster(operators, standing, nodetest.Now()))(t)
+	must(0, c.Site(demodata.Zhujian).SignRoster(operators, snapshot, nodetest.Now()))(t)
 	for dept, name := range map[exchange.Dept]string{demodata.Gongan: "population-household-record.yaml",
 		demodata.Shuiwu: "annual-income.yaml", demodata.Renshe: "insurance-for-retirement.yaml"} {
 		file := filepath.Join(c.Config(t, dept).Rules, name)
 		rule := bytes.Replace(must(os.ReadFile(file))(t), []byte("dept: zhujian,"),
 			[]byte("dept: zhujian, signed: true,"), 1)
 		must(0, os.WriteFile(file, rule, 0o600))(t)
-		must(0, c.Site(dept).SignRules(standing, nodetest.Now()))(t)
+		must(0, c.Site(dept).SignRules(snapshot, nodetest.Now()))(t)
 	}
 	c.Start(t, demodata.Gongan, demodata.Minzheng, demodata.Zhujian, demodata.Renshe, demodata.Shuiwu)
 	c.Ready(t)

@@ -27,7 +27,7 @@ func subjectsConsent(q exchange.Question) exchange.ConsentForm {
 	f := exchange.ConsentForm{Covered: exchange.Covered{Provider: q.Holder, Subject: q.Subject, Matter: q.Matter,
 		Case: q.Case, Purposes: []exchange.Purpose{q.Purpose}, NotAfter: nodetest.Now().Add(72 * time.Hour),
 		MaxReads: 10},
-		Channel: "window", Officers: []exchange.Operator{"op-0417", "op-0502"}, Notice: demo.Told(),
+		Channel: "window", Officers: []exchange.Operator{"op-0417", "op-0502"}, Notice: demo.ShownNotice(),
 		Evidence: demo.NewScan()}
 	for _, v := range q.Views {
 		f.Views = append(f.Views, exchange.ItemView{Item: q.Item, View: v})

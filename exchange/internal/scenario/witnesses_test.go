@@ -25,11 +25,11 @@ func TestNamedWitnesses(t *testing.T) {
 	c.Start(t, c.All()...)
 	c.Ready(t)
 	ctx, socket := t.Context(), c.Admin(t, demodata.Weijian)
-	standing := must(admin.Standing().Call(ctx, socket, admin.StandingQuery{}))(t)
-	change := must(standing.NameWitnesses([]exchange.Dept{demodata.Gongan, demodata.Minzheng, demodata.Zhujian,
+	snapshot := must(admin.Snapshot().Call(ctx, socket, admin.SnapshotQuery{}))(t)
+	change := must(snapshot.NameWitnesses([]exchange.Dept{demodata.Gongan, demodata.Minzheng, demodata.Zhujian,
 		demodata.Renshe}))(t)
 	keys := openKeyring(t, c, "authority")
-	order := must(standing.Order(gm.Emmansun(), keys, nodetest.Now(), change))(t)
+	order := must(snapshot.Order(gm.Emmansun(), keys, nodetest.Now(), change))(t)
 	named := must(admin.SubmitOrder().Call(ctx, socket, order))(t)[0]
 
 	trust := must(verify.ParseTrust(must(os.ReadFile(filepath.Join(c.Dir, "trust.json")))(t)))(t)

@@ -74,7 +74,7 @@ func (s *server) withdraw(r call, in api.Withdrawal) (any, error) {
 		return nil, invalid(exchange.CodeField, "/reason",
 			"reason is not a code of a-z, 0-9, _ and - that begins with a letter")
 	}
-	from, err := r.sys.heard(in.Officer)
+	from, err := r.sys.witness(in.Officer)
 	if err != nil {
 		return nil, err
 	}
@@ -82,8 +82,8 @@ func (s *server) withdraw(r call, in api.Withdrawal) (any, error) {
 	return toAuthority(a), err
 }
 
-// heard says who has taken a person's word, as the system tells it.
-func (sys System) heard(officer exchange.Operator) (exchange.Heard, error) {
+// witness says who has taken a person's word, as the system tells it.
+func (sys System) witness(officer exchange.Operator) (exchange.Heard, error) {
 	if officer != "" && !officer.Valid() {
 		return exchange.Heard{}, bad("/officer", "not an operator's identifier")
 	}

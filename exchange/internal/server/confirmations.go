@@ -28,7 +28,7 @@ func (s *server) confirm(r call, in api.Reply) (any, error) {
 	case !exchange.Purpose(in.Channel).Valid():
 		return nil, bad("/channel", "channel is not a code of a-z, 0-9, _ and - that begins with a letter")
 	}
-	if _, err := r.sys.heard(in.Officer); err != nil {
+	if _, err := r.sys.witness(in.Officer); err != nil {
 		return nil, err
 	}
 	a, err := s.cfg.Notices.Confirm(r.Context(), r.sys.Name, r.id, exchange.Reply{Given: *in.Given, Channel: in.Channel,

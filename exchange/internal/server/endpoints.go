@@ -42,36 +42,36 @@ func endpointsOf(sys System) ([]*endpoint.Endpoint, error) {
 	return endpoint.NewAll(slices.Concat(sys.Endpoints, sys.WithheldEndpoints))
 }
 
-// A visit is what is known of a request to an endpoint. It begins before authentication, because the caller must
-// understand every error as one, also that its token has expired.
-type visit struct {
+// An endpointRequest is what is known of a request to an endpoint. It begins before authentication, because the caller
+// must understand every error as one, also that its token has expired.
+type endpointRequest struct {
 	endpoint *endpoint.Endpoint // nil if there is none at the path, like call
 	call     *endpoint.Call
 }
 
-type visitKey struct{}
+type endpointRequestKey struct{}
 
-func visitOf(r *http.Request) *visit {
-	v, _ := r.Context().Value(visitKey{}).(*visit)
+func endpointRequestOf(r *http.Request) *endpointRequest {
+	v, _ := r.Context().Value(endpointRequestKey{}).(*endpointRequest)
 	return v
 }
 
-// withVisit adds a visit to a request whose path can be an endpoint's.
-func withVisit(r *http.Request, known *callers) *http.Request {
+// withEndpointRequest adds a visit to a request whose path can be an endpoint's.
+func withEndpointRequest(r *http.Request, known *callers) *http.Request {
 	if !isEndpointPath(r) {
 		return r
 	}
-	r = r.WithContext(context.WithValue(r.Context(), visitKey{}, &visit{}))
-	visitOf(r).find(r, known)
+	r = r.WithContext(context.WithValue(r.Context(), endpointRequestKey{}, &endpointRequest{}))
+	endpointRequestOf(r).find(r, known)
 	return r
 }
 
 // find looks the endpoint up among the systems by which the request is judged.
-func (v *visit) find(r *http.Request, known *callers) {
+func (v *endpointRequest) find(r *http.Request, known *callers) {
 	if v == nil {
 		return
 	}
-	*v = visit{endpoint: known.endpoints[r.URL.Path]}
+	*v = endpointRequest{endpoint: known.endpoints[r.URL.Path]}
 	if v.endpoint != nil {
 		v.call = v.endpoint.NewCall()
 	}
@@ -80,7 +80,7 @@ func (v *visit) find(r *http.Request, known *callers) {
 // callEndpoint makes one exchange of a call. It uses the same backends as the routes for duties and exchanges, so no
 // rule, quota, notice or flag can differ.
 func (s *server) callEndpoint(w http.ResponseWriter, r *http.Request, sys System) error {
-	v := visitOf(r)
+	v := endpointRequestOf(r)
 	if err := mayCall(r, sys, v.endpoint); err != nil {
 		return err
 	}
@@ -147,7 +147,7 @@ func endpointKey(r *http.Request, e *endpoint.Endpoint) (string, error) {
 func hasKey(r *http.Request) bool { return len(r.Header.Values("Idempotency-Key")) > 0 }
 
 // readCall returns the request that a call stands for. It checks all of it, so that a bad call registers nothing.
-func (s *server) readCall(w http.ResponseWriter, r *http.Request, v *visit) (exchange.Question, error) {
+func (s *server) readCall(w http.ResponseWriter, r *http.Request, v *endpointRequest) (exchange.Question, error) {
 	err := s.readCallBody(w, r, v)
 	subject := v.call.Subject(s.cfg.Population)
 	hideSubject(w, r, subject)
@@ -160,7 +160,7 @@ func (s *server) readCall(w http.ResponseWriter, r *http.Request, v *visit) (exc
 	return v.call.Question(subject, s.cfg.PopulationOf(subject))
 }
 
-func (s *server) readCallBody(w http.ResponseWriter, r *http.Request, v *visit) error {
+func (s *server) readCallBody(w http.ResponseWriter, r *http.Request, v *endpointRequest) error {
 	if v.endpoint.IsPlain() {
 		var plain exchange.EndpointCall
 		if err := s.body(w, r, &plain); err != nil {

@@ -35,10 +35,10 @@ func (s *server) endCall(w http.ResponseWriter, r *http.Request, a exchange.Answ
 	if err := checkReleasable(a); err != nil {
 		return err
 	}
-	return writeResult(w, visitOf(r), a)
+	return writeResult(w, endpointRequestOf(r), a)
 }
 
-func writeResult(w http.ResponseWriter, v *visit, a exchange.Answer) error {
+func writeResult(w http.ResponseWriter, v *endpointRequest, a exchange.Answer) error {
 	if v.endpoint.HasTemplates() {
 		m, err := v.call.Respond(a)
 		if err == nil {
@@ -73,7 +73,7 @@ func writeFailure(w http.ResponseWriter, r *http.Request, p api.Problem) (writte
 	h.Set(api.ErrorHeader, string(p.Code))
 	f := endpoint.Failure{Status: p.Status, Code: p.Code, Message: sentences(p),
 		Exchange: h.Get(api.ExchangeHeader)}
-	switch v := visitOf(r); {
+	switch v := endpointRequestOf(r); {
 	case v != nil && v.endpoint != nil && v.endpoint.HasTemplates():
 		infoOf(r).status = p.Status // a SOAP fault has status 500, but a denial is no failure of the node
 		status, m := v.call.Fail(f)

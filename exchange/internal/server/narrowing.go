@@ -11,7 +11,7 @@ func (s *server) narrow(r call, in api.Narrowing) (any, error) {
 	if err := checkNarrowing(&in); err != nil {
 		return nil, err
 	}
-	from, err := r.sys.heard(in.Officer)
+	from, err := r.sys.witness(in.Officer)
 	if err != nil {
 		return nil, err
 	}

@@ -31,7 +31,7 @@ type Handler struct {
 
 type server struct {
 	cfg     Config
-	pace    *pace
+	rate    *rateLimiter
 	replays *httpsig.Replays
 
 	// See admit and admitFile.
@@ -134,7 +134,7 @@ func New(cfg Config) (*Handler, error) {
 	if err := cfg.check(); err != nil {
 		return nil, err
 	}
-	s := &server{cfg: cfg, pace: newPace(), gate: fair.NewGate(),
+	s := &server{cfg: cfg, rate: newRateLimiter(), gate: fair.NewGate(),
 		replays:  httpsig.NewReplays(cfg.Engine, cfg.Clock(), maxNonces),
 		files:    []*fair.Pool{newFilePool(cfg.MaxInFlight / 4)},
 		readable: newFilePool(maxReadable), rolls: newFilePool(maxRolls)}
@@ -167,7 +167,7 @@ func New(cfg Config) (*Handler, error) {
 
 // ServeHTTP answers as openapi.yaml says.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	h.server.serve(h.mux, w, withVisit(r, h.callers.Load()))
+	h.server.serve(h.mux, w, withEndpointRequest(r, h.callers.Load()))
 }
 
 // info is what the canonical log line says about a request. Nothing in it comes
@@ -262,7 +262,7 @@ func (s *server) finish(r *http.Request, in *info, start time.Time) {
 	attrs := []slog.Attr{slog.String("route", in.route), slog.String("method", method(r)), slog.Int("status", in.status),
 		slog.String("code", string(in.code)), slog.Duration("duration", took), slog.String("system", in.system),
 		in.trace.Attr()}
-	if v := visitOf(r); v != nil && v.endpoint != nil { // a configured name, never one that a caller has invented
+	if v := endpointRequestOf(r); v != nil && v.endpoint != nil { // a configured name, never one that a caller has invented
 		attrs = append(attrs, slog.String("endpoint", v.endpoint.Name))
 	}
 	level := slog.LevelInfo
@@ -326,7 +326,7 @@ func (s *server) dispatch(
 		}
 	}
 	known := loadCallers() // after Unavailable, which can wait while a restored node removes revoked credentials
-	visitOf(r).find(r, known)
+	endpointRequestOf(r).find(r, known)
 	if err := s.handle(w, r, rt, known); err != nil {
 		e := exchange.AsError(err)
 		if e.Kind == exchange.Unavailable {
@@ -372,7 +372,7 @@ func (s *server) enter(w http.ResponseWriter, r *http.Request, rt route, known *
 	switch {
 	case refused != nil:
 		return System{}, refused
-	case !s.pace.takes(sys, rt.lane(), s.cfg.Clock()):
+	case !s.rate.takes(sys, rt.lane(), s.cfg.Clock()):
 		s.cfg.Limits.Note(sys.Name, fair.SystemRate)
 		return System{}, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRate,
 			Msg: "the system has exceeded its rate limit"}

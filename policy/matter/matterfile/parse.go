@@ -21,8 +21,8 @@ const (
 	MaxPeople      = 16 // with one role
 	MaxNeeds       = 32
 	MaxFields      = 128
-	MaxSteps       = 16
-	MaxWorkingDays = 250
+	maxSteps       = 16
+	maxWorkingDays = 250
 	maxAgeDays     = 36500
 )
 
@@ -85,7 +85,7 @@ func Parse(name string, src []byte) (File, error) {
 	if len(p.Parties) > 0 && !slices.ContainsFunc(p.Parties, func(party matter.Party) bool { return party.Min > 0 }) {
 		o["parties"].Fail("every party is optional: give the applicant min: 1")
 	}
-	p.steps(list(o["steps"], MaxSteps))
+	p.steps(list(o["steps"], maxSteps))
 	for _, n := range list(o["needs"], MaxNeeds) {
 		p.need(n)
 	}

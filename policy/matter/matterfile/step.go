@@ -14,7 +14,7 @@ func (p *parser) steps(entries []rule.Node) {
 	for _, n := range entries {
 		o := n.Object("id!", "title!", "department!", "purpose", "after", "working_days!", "optional")
 		s := matter.Step{ID: newID(o["id"], p.stepIDs()), Title: title(o["title"]), Department: department(o["department"]),
-			Purpose: p.Purpose, WorkingDays: number(o["working_days"], 1, MaxWorkingDays, 0),
+			Purpose: p.Purpose, WorkingDays: number(o["working_days"], 1, maxWorkingDays, 0),
 			Optional: o["optional"].Bool()}
 		if o["purpose"].Present() {
 			s.Purpose = purpose(o["purpose"])

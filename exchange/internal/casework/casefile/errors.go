@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 )
 
 // NoCase returns the error for a case that does not exist, or that the caller may not see.
@@ -27,7 +27,7 @@ func Conflict(hint, format string, args ...any) error {
 
 // Final reports whether repeating an action would only repeat its error.
 func Final(err error) bool {
-	return err != nil && !party.IsTransient(err) && !exchange.Is(err, exchange.Internal) &&
+	return err != nil && !local.IsTransient(err) && !exchange.Is(err, exchange.Internal) &&
 		!exchange.Is(err, exchange.Integrity)
 }
 

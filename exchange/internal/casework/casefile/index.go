@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -31,7 +31,7 @@ const (
 )
 
 func (s *Store) numberKey(number exchange.Case) ([]byte, error) {
-	tag, err := s.party.Keys.LocalTag("case-number", []byte(number))
+	tag, err := s.member.Keys.LocalTag("case-number", []byte(number))
 	return append([]byte(numberPrefix), tag[:]...), err
 }
 
@@ -209,7 +209,7 @@ func (s *Store) UnusedNumber(number exchange.Case) ([]byte, error) {
 
 // citedKey returns the start of the index keys of the cases with a number, however it is spelled.
 func (s *Store) citedKey(number exchange.Case) ([]byte, error) {
-	tag, err := s.party.Keys.LocalTag("case-cited", []byte(number.Key()))
+	tag, err := s.member.Keys.LocalTag("case-cited", []byte(number.Key()))
 	return append([]byte(citedPrefix), tag[:]...), err
 }
 
@@ -242,7 +242,7 @@ func (s *Store) Cited(number exchange.Case) ([]*Record, error) {
 
 // personKey returns the start of the index keys of a person's cases.
 func (s *Store) personKey(who exchange.Subject) ([]byte, error) {
-	tag, err := s.party.Keys.LocalTag("case-person", []byte(party.SubjectKey(who)))
+	tag, err := s.member.Keys.LocalTag("case-person", []byte(local.SubjectKey(who)))
 	return append([]byte(personPrefix), tag[:]...), err
 }
 
@@ -272,7 +272,7 @@ func (s *Store) ByPerson(who exchange.Subject) ([]ledger.ID, error) {
 }
 
 func (s *Store) scanKey(hash string) ([]byte, error) {
-	tag, err := s.party.Keys.LocalTag("case-scan", []byte(hash))
+	tag, err := s.member.Keys.LocalTag("case-scan", []byte(hash))
 	return append([]byte(scanPrefix), tag[:]...), err
 }
 

@@ -9,7 +9,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/core/event"
 	"xinqiao/exchange/internal/core/jobs"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -32,16 +32,16 @@ type Store struct {
 	Due   jobs.Queue[time.Time]          // by case
 	Joint JointJobs                      // must be set before a case is stored
 
-	party   *party.Party
+	member  *local.Member
 	db      *records.DB
 	journal *event.Journal
 	index   records.Unencrypted[[]byte] // case ids, by the keys in index.go
 }
 
 // NewStore returns a Store and declares its tables.
-func NewStore(p *party.Party, db *records.DB, journal *event.Journal) *Store {
+func NewStore(p *local.Member, db *records.DB, journal *event.Journal) *Store {
 	s := &Store{
-		party: p, db: db, journal: journal,
+		member: p, db: db, journal: journal,
 		Cases: records.NewTimed[Record](db, "case", records.UntilExpired, records.Kept),
 		index: records.NewPlain(db, "caseindex", records.Bytes[[]byte](), records.UntilExpired, records.Kept),
 		DueAt: records.NewPlain(db, "casedue", records.Times(), records.UntilDone, records.Kept),
@@ -52,7 +52,7 @@ func NewStore(p *party.Party, db *records.DB, journal *event.Journal) *Store {
 	s.Due = jobs.NewQueue(s.DueAt, p.Clock, jobs.Options[time.Time]{
 		Valid:   func(j jobs.Job[time.Time]) bool { return len(j.Key) == len(ledger.ID{}) },
 		Due:     func(j jobs.Job[time.Time]) time.Time { return j.Value },
-		Workers: Workers, Quiet: party.IsTransient,
+		Workers: Workers, Quiet: local.IsTransient,
 	})
 	return s
 }
@@ -65,7 +65,7 @@ func (s *Store) Lock(id ledger.ID) (unlock func()) { return s.db.Lock(lockName(i
 // Load returns a case, whoever it belongs to. An expired draft is not found.
 func (s *Store) Load(id ledger.ID) (*Record, error) {
 	r, known, err := s.Cases.Get(id[:])
-	if err == nil && (!known || r.State == cases.Draft && !s.party.Clock().Before(r.Expiry())) {
+	if err == nil && (!known || r.State == cases.Draft && !s.member.Clock().Before(r.Expiry())) {
 		err = NoCase()
 	}
 	return &r, err
@@ -123,7 +123,7 @@ func (s *Store) ChangeOpen(id ledger.ID, fn func(*Record) error) error {
 	if err := fn(&r); err != nil {
 		return err
 	}
-	return s.Save(&r, s.party.Clock())
+	return s.Save(&r, s.member.Clock())
 }
 
 // Save commits a case with its pending events, index entries and messages. A zero due time ends its background work.
@@ -175,7 +175,7 @@ func (s *Store) Commit(r *Record, changes ...records.Change) error {
 // Expire deletes the drafts that were never submitted and the cases whose retention period has ended.
 func (s *Store) Expire(ctx context.Context) error {
 	name := func(key []byte) (string, error) { return lockName(key), nil }
-	return s.Cases.Sweep(ctx, s.party.Clock(), name, func(key []byte) error {
+	return s.Cases.Sweep(ctx, s.member.Clock(), name, func(key []byte) error {
 		r, _, err := s.Cases.Get(key)
 		if err != nil {
 			return err

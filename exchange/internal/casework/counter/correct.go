@@ -18,7 +18,7 @@ func (d Desk) Entered(ctx context.Context, id string) (cases.Plan, error) {
 	if err != nil {
 		return cases.Plan{}, err
 	}
-	law, err := d.party.Law(ctx)
+	law, err := d.member.Law(ctx)
 	if err != nil {
 		return cases.Plan{}, err
 	}

@@ -12,8 +12,8 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/casework"
 	"xinqiao/exchange/internal/casework/casefile"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/normalize"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -38,7 +38,7 @@ type Calls interface {
 // Config is what a Counter needs. Every field is required.
 type Config struct {
 	Service *casework.Service
-	Party   *party.Party
+	Member  *local.Member
 	// Answered is the broker's, and returns a stored response that a calling system may still read.
 	Answered func(ctx context.Context, system, id string) (exchange.Answer, error)
 	// Audit records a clerk's read.
@@ -59,24 +59,24 @@ type Desk struct {
 	Caller cases.Caller
 	Clerk  authority.Ticket
 
-	cfg   Config
-	party *party.Party
-	store *casefile.Store
+	cfg    Config
+	member *local.Member
+	store  *casefile.Store
 }
 
 // Desk returns the desk of an operator who is serving.
 func (c *Counter) Desk(ctx context.Context, o exchange.Operator, l lang.Language) (Desk, error) {
 	cfg := c.cfg
-	t, err := cfg.Party.ActiveTicket(ctx, "casework.Desk", "/operator", o, false)
+	t, err := cfg.Member.ActiveTicket(ctx, "casework.Desk", "/operator", o, false)
 	by := cases.Caller{System: casefile.CounterSystem + string(t.Unit), Unit: t.Unit, Duties: cfg.Duties(), Language: l}
-	return Desk{Calls: cfg.Service, Caller: by, Clerk: t, cfg: cfg, party: cfg.Party, store: cfg.Service.Store()}, err
+	return Desk{Calls: cfg.Service, Caller: by, Clerk: t, cfg: cfg, member: cfg.Member, store: cfg.Service.Store()}, err
 }
 
 // Colleagues lists who can sign as the clerk's witness, or else as their supervisor.
 func (d Desk) Colleagues(ctx context.Context, supervising bool) (list []authority.Ticket, err error) {
-	err = d.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	err = d.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		seen := map[exchange.Operator]bool{d.Clerk.Operator: true}
-		list = slices.DeleteFunc(slices.Clone(d.party.Roster()), func(t authority.Ticket) bool {
+		list = slices.DeleteFunc(slices.Clone(d.member.Roster()), func(t authority.Ticket) bool {
 			fits := t.Unit == d.Clerk.Unit
 			if supervising {
 				fits = t.Role == policy.Supervisor && (fits || t.Unit == "")
@@ -84,7 +84,7 @@ func (d Desk) Colleagues(ctx context.Context, supervising bool) (list []authorit
 			if !fits || seen[t.Operator] || t.Key == (authority.Key{}) || t.SamePerson(d.Clerk) {
 				return true
 			}
-			seen[t.Operator], _ = d.party.Reader.Serves(v, d.party.Self, t)
+			seen[t.Operator], _ = d.member.Reader.Serves(v, d.member.Self, t)
 			return !seen[t.Operator]
 		})
 		return nil
@@ -94,6 +94,6 @@ func (d Desk) Colleagues(ctx context.Context, supervising bool) (list []authorit
 
 // Subject returns the canonical form of a typed identifier, and whether it is valid.
 func (d Desk) Subject(typed exchange.Subject) (exchange.Subject, bool) {
-	s := normalize.Subject(typed, d.party.Population)
-	return s, s.Check(d.party.PopulationOf(s)) == nil
+	s := normalize.Subject(typed, d.member.Population)
+	return s, s.Check(d.member.PopulationOf(s)) == nil
 }

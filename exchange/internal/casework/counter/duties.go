@@ -23,12 +23,12 @@ func (d Desk) DutyRules(ctx context.Context, items []exchange.CatalogueItem) (li
 	if !d.Caller.Duties {
 		return nil, nil
 	}
-	err = d.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		vocabulary, err := d.party.Reader.Words(v)
+	err = d.member.Ledger.Read(ctx, func(v *ledger.View) error {
+		vocabulary, err := d.member.Reader.Vocabulary(v)
 		for _, item := range items {
-			held, _ := d.party.Reader.RulesOf(v, item.Holder, item.Item, vocabulary) // a broken bundle permits nothing
+			held, _ := d.member.Reader.RulesOf(v, item.Holder, item.Item, vocabulary) // a broken bundle permits nothing
 			for _, r := range held {
-				to := casefile.Find(r.To, func(to *policy.Recipient) bool { return to.Dept == d.party.Self })
+				to := casefile.Find(r.To, func(to *policy.Recipient) bool { return to.Dept == d.member.Self })
 				inForce := !v.Now().Before(r.NotBefore) && v.Now().Before(r.NotAfter)
 				if inForce && to != nil && slices.Contains(to.Roles, d.Clerk.Role) &&
 					slices.Contains(r.Basis, exchange.BasisStatutoryDuty) {
@@ -42,14 +42,16 @@ func (d Desk) DutyRules(ctx context.Context, items []exchange.CatalogueItem) (li
 }
 
 // Vocabulary returns the catalogue and the names of departments and terms.
-func (d Desk) Vocabulary(ctx context.Context) (rule.Vocabulary, error) { return d.party.Words(ctx) }
+func (d Desk) Vocabulary(ctx context.Context) (rule.Vocabulary, error) {
+	return d.member.RuleVocabulary(ctx)
+}
 
 // Counters returns the calling systems, by unit, in whose work the clerk can have a part. A supervisor of the
 // department itself supervises every unit.
 func (d Desk) Counters() map[exchange.Unit]string {
 	systems := map[exchange.Unit]string{d.Caller.Unit: d.Caller.System}
-	if own := d.party.OperatorProof(d.Clerk.Operator, true); own.Role == policy.Supervisor && own.Unit == "" {
-		for _, t := range d.party.Roster() {
+	if own := d.member.OperatorProof(d.Clerk.Operator, true); own.Role == policy.Supervisor && own.Unit == "" {
+		for _, t := range d.member.Roster() {
 			systems[t.Unit] = casefile.CounterSystem + string(t.Unit)
 		}
 	}

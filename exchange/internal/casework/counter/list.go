@@ -50,12 +50,12 @@ func (d Desk) Find(ctx context.Context, search, cursor string, namesakes []excha
 		list, err = d.audited(ctx, found, read, "")
 		return list, "", err
 	}
-	who := normalize.ParseSubject(search, d.party.Population)
+	who := normalize.ParseSubject(search, d.member.Population)
 	if found, err = d.casesOf(who); err != nil {
 		return nil, "", err
 	}
 	found = append(found, drafts.matching(func(r *casefile.Record) bool { return r.PersonOf(who) != nil })...)
-	if len(found) == 0 && who.Document == "" && !d.party.Population.Has(who.ID) {
+	if len(found) == 0 && who.Document == "" && !d.member.Population.Has(who.ID) {
 		return d.findName(ctx, search, cursor, namesakes)
 	}
 	list, err = d.audited(ctx, found, d.searchRead(len(found)), who.Key())
@@ -83,7 +83,7 @@ func (d Desk) drafts() (drafts draftList, err error) {
 	if err != nil {
 		return nil, err
 	}
-	oldest := d.party.Clock().Add(-casefile.DraftLife).Unix()
+	oldest := d.member.Clock().Add(-casefile.DraftLife).Unix()
 	for _, id := range ids {
 		switch r, err := d.store.Load(id); {
 		case exchange.Is(err, exchange.NotFound):
@@ -165,7 +165,7 @@ func (d Desk) audited(ctx context.Context, found []*casefile.Record, read exchan
 }
 
 func (d Desk) listed(r *casefile.Record) Listed {
-	return Listed{r.Summary(d.party.Clock(), d.Caller.Language), r.Applicant().Name, r.Staff.Operator,
+	return Listed{r.Summary(d.member.Clock(), d.Caller.Language), r.Applicant().Name, r.Staff.Operator,
 		r.Decision.Report()}
 }
 

@@ -21,7 +21,7 @@ func TestCounterListsItsCasesNewestFirst(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	store := casework.New(casework.Config{Party: p, DB: db, Journal: journal}).Store()
+	store := casework.New(casework.Config{Member: p, DB: db, Journal: journal}).Store()
 	r, _ := casefiletest.Sample()
 	var want, got []string
 	for i := range 2*counterPage + 3 {
@@ -40,7 +40,7 @@ func TestCounterListsItsCasesNewestFirst(t *testing.T) {
 	if err := store.Delete(&r); err != nil {
 		t.Fatal(err)
 	}
-	desk := Desk{party: p, store: store, Caller: cases.Caller{System: casefile.CounterSystem, Unit: r.Unit}}
+	desk := Desk{member: p, store: store, Caller: cases.Caller{System: casefile.CounterSystem, Unit: r.Unit}}
 	first, cursor, err := desk.Find(t.Context(), "", "", nil)
 	second, end, secondErr := desk.Find(t.Context(), "", cursor, nil)
 	for _, c := range slices.Concat(first, second) {

@@ -7,7 +7,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/casework/casefile"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
@@ -24,7 +24,7 @@ type needRules struct {
 // response has outlasted its rules, those of its delivery count.
 func (d Desk) mayRead(ctx context.Context, r *casefile.Record, n *casefile.Need, a *exchange.Answer) (bool, error) {
 	var rules needRules
-	if err := d.party.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+	if err := d.member.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		rules, err = d.rulesFor(v, r, n)
 		return err
 	}); err != nil {
@@ -51,21 +51,21 @@ func (d Desk) mayRead(ctx context.Context, r *casefile.Record, n *casefile.Need,
 }
 
 func (d Desk) rulesAtDelivery(r *casefile.Record, n *casefile.Need, a *exchange.Answer) (needRules, error) {
-	leaf, entry, err := d.party.EntryAt(a.Receipt.Index)
+	leaf, entry, err := d.member.EntryAt(a.Receipt.Index)
 	if err != nil {
 		return needRules{}, err
 	}
-	body, gap, err := d.party.BodyOf(entry)
+	body, gap, err := d.member.BodyOf(entry)
 	if err != nil || gap != "" {
 		return needRules{}, err
 	}
-	v, err := d.party.Ledger.Then(entry.Access, body, leaf.At())
+	v, err := d.member.Ledger.Then(entry.Access, body, leaf.At())
 	if err != nil {
 		return needRules{}, err
 	}
 	delivered := *r // an extension for another party may have changed the need's definition since
 	delivered.Matter.Needs = slices.Clone(r.Matter.Needs)
-	q, err := party.ReadUnverified(body.Request)
+	q, err := local.ReadUnverified(body.Request)
 	if err != nil {
 		return needRules{}, err
 	}
@@ -77,13 +77,13 @@ func (d Desk) rulesAtDelivery(r *casefile.Record, n *casefile.Need, a *exchange.
 }
 
 func (d Desk) rulesFor(v *ledger.View, r *casefile.Record, n *casefile.Need) (needRules, error) {
-	vocabulary, err := d.party.Reader.Words(v)
+	vocabulary, err := d.member.Reader.Vocabulary(v)
 	if err != nil {
 		return needRules{}, err
 	}
 	// A bundle that does not open permits nothing.
-	held, _ := d.party.Reader.RulesOf(v, n.Holder, r.Spec(n.ID).Item, vocabulary)
-	own, _ := d.party.Reader.Bundle(v, v.Fact(ledger.FactRestrictions, string(r.Self)), vocabulary)
+	held, _ := d.member.Reader.RulesOf(v, n.Holder, r.Spec(n.ID).Item, vocabulary)
+	own, _ := d.member.Reader.Bundle(v, v.Fact(ledger.FactRestrictions, string(r.Self)), vocabulary)
 	rules := needRules{own: own.Restrictions}
 	for _, rule := range held {
 		to := casefile.Find(rule.To, func(to *policy.Recipient) bool { return to.Dept == r.Self })

@@ -55,13 +55,13 @@ func (d Desk) AcceptScan(draft, name string, content []byte) (token string, err 
 		return "", casefile.Invalid("/evidence", "scan the paper as a PDF, an OFD or a picture",
 			"the file is no document")
 	}
-	hash := d.party.Engine.Sum(content)
+	hash := d.member.Engine.Sum(content)
 	name = strings.Join(strings.Fields(strings.ToValidUTF8(name, "?")), " ")
 	return d.scanToken(draft, fmt.Sprintf("%x %.100s", hash[:], name))
 }
 
 func (d Desk) scanToken(draft, file string) (string, error) {
-	tag, err := d.party.Keys.LocalTag("scan-token", []byte(draft+" "+file))
+	tag, err := d.member.Keys.LocalTag("scan-token", []byte(draft+" "+file))
 	return hex.EncodeToString(tag[:16]) + " " + file, err
 }
 

@@ -26,7 +26,7 @@ func documents(t testing.TB, side int) [][]byte {
 func TestScansMustBeDocuments(t *testing.T) {
 	t.Parallel()
 	p, _ := casefiletest.Local(t)
-	d := Desk{party: p}
+	d := Desk{member: p}
 	others := [][]byte{nil, []byte("%PDF-1"), bytes.Repeat([]byte("BMW "), 50), bytes.Repeat([]byte("PK\x03\x04"), 50)}
 	others = append(others, documents(t, 1)[:2]...)
 	if !isDocument(append([]byte("II+\x00\x08\x00\x00\x00"), make([]byte, minScan)...)) {

@@ -65,7 +65,7 @@ func (d Desk) View(ctx context.Context, id string) (View, error) {
 			return View{}, err
 		}
 	}
-	law, err := d.party.Law(ctx)
+	law, err := d.member.Law(ctx)
 	if err != nil {
 		return v, err
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -47,10 +47,10 @@ func (r *Registry) Facts(ctx context.Context) (matterfile.Facts, error) {
 func (r *Registry) survey(ctx context.Context) (survey, error) {
 	r.last.mu.Lock()
 	defer r.last.mu.Unlock()
-	tickets := r.party.Roster()
+	tickets := r.member.Roster()
 	var current stamp
 	var now time.Time
-	err := r.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	err := r.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		current = stampOf(v, tickets)
 		now = v.Now()
 		return nil
@@ -92,7 +92,7 @@ func (r *Registry) readSurvey(ctx context.Context, s *survey, tickets []authorit
 	if s.facts.Published, err = r.Definitions(ctx); err != nil {
 		return err
 	}
-	if s.facts.Catalogue, err = r.party.Catalogue(ctx); err != nil {
+	if s.facts.Catalogue, err = r.member.Catalogue(ctx); err != nil {
 		return err
 	}
 	if err := r.readStaff(ctx, s, tickets); err != nil {
@@ -101,18 +101,18 @@ func (r *Registry) readSurvey(ctx context.Context, s *survey, tickets []authorit
 	if err := r.readGrants(ctx, s); err != nil {
 		return err
 	}
-	if err := r.party.Reader.PreloadRules(ctx, r.party.Ledger); err != nil {
+	if err := r.member.Reader.PreloadRules(ctx, r.member.Ledger); err != nil {
 		return err
 	}
-	return r.party.Ledger.Read(ctx, func(v *ledger.View) error { return r.readRules(v, &s.facts) })
+	return r.member.Ledger.Read(ctx, func(v *ledger.View) error { return r.readRules(v, &s.facts) })
 }
 
 func (r *Registry) readRules(v *ledger.View, facts *matterfile.Facts) error {
-	words, err := r.party.Reader.Words(v)
-	if err != nil || words.Baseline == nil {
+	vocabulary, err := r.member.Reader.Vocabulary(v)
+	if err != nil || vocabulary.Baseline == nil {
 		return errors.Join(errors.New("cannot read the baseline: run xinqiao doctor"), err)
 	}
-	facts.Baseline = *words.Baseline
+	facts.Baseline = *vocabulary.Baseline
 	facts.Holder = v.Successions().Holder
 	facts.Members = nil
 	facts.Rules = map[exchange.Dept][]policy.Rule{}
@@ -123,8 +123,8 @@ func (r *Registry) readRules(v *ledger.View, facts *matterfile.Facts) error {
 		}
 		dept := exchange.Dept(m.Key)
 		// A bundle that does not open permits nothing, which the review reports as a gap.
-		rules, _ := r.party.Reader.Bundle(v, v.Fact(ledger.FactRules, m.Key), words)
-		own, _ := r.party.Reader.Bundle(v, v.Fact(ledger.FactRestrictions, m.Key), words)
+		rules, _ := r.member.Reader.Bundle(v, v.Fact(ledger.FactRules, m.Key), vocabulary)
+		own, _ := r.member.Reader.Bundle(v, v.Fact(ledger.FactRestrictions, m.Key), vocabulary)
 		facts.Members = append(facts.Members, dept)
 		facts.Rules[dept] = rules.Rules
 		facts.Restrictions[dept] = own.Restrictions
@@ -134,13 +134,13 @@ func (r *Registry) readRules(v *ledger.View, facts *matterfile.Facts) error {
 
 func (r *Registry) readGrants(ctx context.Context, s *survey) error {
 	var all []*ledger.Fact
-	err := r.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	err := r.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		all = v.AllGrants()
 		return nil
 	})
 	s.facts.Grants = map[matterfile.Pair][]policy.Grant{}
 	for _, f := range all {
-		g, ok := grounds.GrantOf(f)
+		g, ok := decision.GrantOf(f)
 		if !ok {
 			continue
 		}
@@ -162,9 +162,9 @@ func (r *Registry) readStaff(ctx context.Context, s *survey, tickets []authority
 	s.unitRoles = map[exchange.Unit][]exchange.Role{}
 	for batch := range slices.Chunk(tickets, ticketsAtOnce) {
 		var serving []authority.Ticket
-		err := r.party.Ledger.Read(ctx, func(v *ledger.View) error {
+		err := r.member.Ledger.Read(ctx, func(v *ledger.View) error {
 			serving = slices.DeleteFunc(slices.Clone(batch), func(t authority.Ticket) bool {
-				serves, _ := r.party.Reader.Serves(v, r.party.Self, t)
+				serves, _ := r.member.Reader.Serves(v, r.member.Self, t)
 				return !serves
 			})
 			return nil

@@ -13,10 +13,10 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/impact"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/memo"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/ledger/parts"
 	"xinqiao/policy/matter"
@@ -31,9 +31,9 @@ type Registry struct {
 	// Endpoints lists the endpoints that Uses adds, with the faults that only their node knows. It may be nil.
 	Endpoints func(ctx context.Context, all bool) ([]impact.Use, error)
 
-	party *party.Party
-	files memo.Table[gm.Digest, matterfile.File] // by the digest of their text
-	last  lastSurvey
+	member *local.Member
+	files  memo.Table[gm.Digest, matterfile.File] // by the digest of their text
+	last   lastSurvey
 
 	mu     sync.Mutex
 	parsed map[versions][]matter.Definition
@@ -43,18 +43,18 @@ type Registry struct {
 type versions struct{ bundle, member uint64 }
 
 // New returns the registry of p's ledger.
-func New(p *party.Party) *Registry {
-	return &Registry{party: p, parsed: map[versions][]matter.Definition{}}
+func New(p *local.Member) *Registry {
+	return &Registry{member: p, parsed: map[versions][]matter.Definition{}}
 }
 
 // Definitions lists the definitions in force, by matter and lead.
 func (r *Registry) Definitions(ctx context.Context) ([]matter.Definition, error) {
 	var p publications
-	err := r.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	err := r.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		p = publishedIn(v)
 		return nil
 	})
-	return r.openAll(r.party.Ledger.PartSource(), p), err // outside the view: a city's take seconds to parse
+	return r.openAll(r.member.Ledger.PartSource(), p), err // outside the view: a city's take seconds to parse
 }
 
 // InForce is Definitions for any view, also one of the past.
@@ -101,7 +101,7 @@ func (r *Registry) Definition(ctx context.Context, m exchange.Matter) (matter.De
 		return matter.Definition{}, err
 	}
 	all = slices.DeleteFunc(all, func(d matter.Definition) bool { return d.Matter != m })
-	if i := slices.IndexFunc(all, func(d matter.Definition) bool { return d.Lead == r.party.Self }); i >= 0 {
+	if i := slices.IndexFunc(all, func(d matter.Definition) bool { return d.Lead == r.member.Self }); i >= 0 {
 		return all[i], nil
 	}
 	switch len(all) {
@@ -126,7 +126,7 @@ func (r *Registry) HasStep(ctx context.Context, m exchange.Matter, dept exchange
 // undefined returns the error for a matter without a definition in force. It names the successor, if there is one.
 func (r *Registry) undefined(ctx context.Context, m exchange.Matter) error {
 	var moved ledger.Successions
-	if err := r.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	if err := r.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		moved = v.Successions()
 		return nil
 	}); err != nil {
@@ -148,7 +148,7 @@ func (r *Registry) DefinitionAt(
 	ctx context.Context, m exchange.Matter, lead exchange.Dept, version uint32,
 ) (matter.Definition, error) {
 	var f, member *ledger.Fact
-	err := r.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	err := r.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		f, member = v.Fact(ledger.FactMatters, string(lead)), v.Fact(ledger.FactMember, string(lead))
 		return nil
 	})
@@ -156,13 +156,13 @@ func (r *Registry) DefinitionAt(
 		f, err = r.earlier(f, uint64(version))
 	}
 	if err == nil && f != nil {
-		member, err = r.party.Ledger.MemberFor(member, f.Time)
+		member, err = r.member.Ledger.MemberFor(member, f.Time)
 	}
 	if err != nil && !errors.Is(err, ledger.ErrArchived) {
 		return matter.Definition{}, err
 	}
 	if f != nil && f.Active && f.Serial == uint64(version) {
-		for _, d := range r.open(r.party.Ledger.PartSource(), f, member) {
+		for _, d := range r.open(r.member.Ledger.PartSource(), f, member) {
 			if d.Matter == m {
 				return d, nil
 			}
@@ -175,7 +175,7 @@ func (r *Registry) DefinitionAt(
 // earlier returns the version of f with the given serial, or nil.
 func (r *Registry) earlier(f *ledger.Fact, serial uint64) (*ledger.Fact, error) {
 	for version := f.Version; version > 0; {
-		leaf, e, err := r.party.EntryAt(version - 1)
+		leaf, e, err := r.member.EntryAt(version - 1)
 		if err != nil || e.Fact == nil || e.Fact.Serial < serial {
 			return nil, err
 		}
@@ -202,7 +202,7 @@ func (r *Registry) open(src parts.Source, f, member *ledger.Fact) []matter.Defin
 	// Without the lock: outside a view, src takes the ledger's, which those who wait here may hold.
 	files, err := r.verify(src, f, member)
 	if err != nil {
-		r.party.Log.Warn("ignoring a department's matter definitions", "lead", f.Key, "err", err)
+		r.member.Log.Warn("ignoring a department's matter definitions", "lead", f.Key, "err", err)
 	}
 	for _, file := range files {
 		list = append(list, file.Definition)
@@ -218,13 +218,13 @@ func (r *Registry) open(src parts.Source, f, member *ledger.Fact) []matter.Defin
 
 // verify checks a bundle's signatures as of its publication, and parses it. The caller checks its validity now.
 func (r *Registry) verify(src parts.Source, f, member *ledger.Fact) ([]matterfile.File, error) {
-	terms, err := grounds.BundleTerms(r.party.Ledger.Origin(), f, member, time.Unix(f.NotBefore, 0))
+	terms, err := decision.BundleTerms(r.member.Ledger.Origin(), f, member, time.Unix(f.NotBefore, 0))
 	if err != nil {
 		return nil, err
 	}
-	signed, err := grounds.SignedBundle(src, f)
+	signed, err := decision.SignedBundle(src, f)
 	if err == nil {
-		err = signed.Check(r.party.Engine, terms)
+		err = signed.Check(r.member.Engine, terms)
 	}
 	if err != nil {
 		return nil, err
@@ -235,7 +235,7 @@ func (r *Registry) verify(src parts.Source, f, member *ledger.Fact) ([]matterfil
 // Parse is matter.ParseBundle, but does not parse a text again that it has seen lately.
 func (r *Registry) Parse(lead exchange.Dept, version uint32, texts map[string][]byte) ([]matterfile.File, error) {
 	return matterfile.ParseBundleWith(lead, version, texts, func(name string, text []byte) (matterfile.File, error) {
-		f, err := memo.Get(&r.files, r.party.Engine.Sum(text), func() (matterfile.File, int, error) {
+		f, err := memo.Get(&r.files, r.member.Engine.Sum(text), func() (matterfile.File, int, error) {
 			f, err := matterfile.Parse(name, text)
 			return f, len(text), err
 		})

@@ -8,7 +8,7 @@ import (
 
 // Review parses this department's definitions and compares them with the ledger.
 func (r *Registry) Review(ctx context.Context, texts map[string][]byte) ([]matterfile.Finding, error) {
-	files, err := r.Parse(r.party.Self, 0, texts)
+	files, err := r.Parse(r.member.Self, 0, texts)
 	if err != nil {
 		return nil, err
 	}

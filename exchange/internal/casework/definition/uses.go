@@ -24,14 +24,14 @@ func (r *Registry) Uses(ctx context.Context, all bool) ([]impact.Use, error) {
 		return nil, err
 	}
 	if all {
-		return append(s.checkedUses(r.party.Self, all), endpoints...), nil
+		return append(s.checkedUses(r.member.Self, all), endpoints...), nil
 	}
 	// Today shows these, so they are kept. Only their periods depend on the time. Endpoints change with every reload.
 	r.last.mu.Lock()
 	defer r.last.mu.Unlock()
 	minute := s.facts.At.Truncate(time.Minute)
 	if own := &r.last.own; own.uses == nil || own.stamp != s.stamp || !own.minute.Equal(minute) {
-		*own = ownUses{s.stamp, minute, s.checkedUses(r.party.Self, all)}
+		*own = ownUses{s.stamp, minute, s.checkedUses(r.member.Self, all)}
 	}
 	return slices.Concat(r.last.own.uses, endpoints), nil
 }
@@ -44,12 +44,12 @@ func (r *Registry) endpointUses(ctx context.Context, s survey, all bool) ([]impa
 	if len(uses) == 0 {
 		return nil, err
 	}
-	addFaults(uses, s.facts, impact.Roster(r.party.Self, s.facts.StaffedRoles()))
+	addFaults(uses, s.facts, impact.Roster(r.member.Self, s.facts.StaffedRoles()))
 	for i := range uses {
 		u := &uses[i]
 		grants := s.facts.Grants[matterfile.Pair{Holder: u.Holder, Requester: u.Requester}]
 		u.Faults = append(u.Faults, u.GrantFaults(grants, s.facts.At)...)
-		if u.Requester == r.party.Self {
+		if u.Requester == r.member.Self {
 			u.Faults = append(u.Faults, u.UnitFaults(s.unitRoles[u.Call.Unit])...)
 		}
 	}

@@ -110,7 +110,7 @@ func (j *Coordinator) recheckClosed(ctx context.Context, r *casefile.Record) err
 		if err != nil && !casefile.Final(err) {
 			return err
 		}
-		if wrong || r.WithdrawnAfterApproval(n, refusal, j.party.Clock()) {
+		if wrong || r.WithdrawnAfterApproval(n, refusal, j.member.Clock()) {
 			n.Set(cases.Invalid, casefile.Unavailable)
 		}
 	}

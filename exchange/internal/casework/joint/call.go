@@ -31,7 +31,7 @@ func (j *Coordinator) call(ctx context.Context, to exchange.Dept, c call) error 
 	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
 	body := canon.MustMarshal(c)
-	if to == j.party.Self {
+	if to == j.member.Self {
 		return j.HandleCall(ctx, to, body)
 	}
 	return j.cfg.Call(ctx, to, body)

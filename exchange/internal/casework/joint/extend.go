@@ -37,7 +37,7 @@ func withdrawReplaced(r *casefile.Record, dept exchange.Dept) {
 
 // receiveExtension checks the lead's extension as it would a referral, and applies it.
 func (j *Coordinator) receiveExtension(ctx context.Context, r *casefile.Record, f *casefile.Referral) error {
-	if err := j.party.Sync(ctx); err != nil { // a definition that is not found would refuse the message for good
+	if err := j.member.Sync(ctx); err != nil { // a definition that is not found would refuse the message for good
 		return err
 	}
 	def, err := j.cfg.Matters.DefinitionAt(ctx, r.Matter.Matter, r.Matter.Lead, f.Version)

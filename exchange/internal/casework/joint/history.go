@@ -10,8 +10,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/casework/casefile"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/ledger/merkle"
@@ -41,7 +41,7 @@ func (j *Coordinator) appendLink(r *casefile.Record, l link) error {
 	if reported := l.Reason != "" || l.State == string(cases.Accepted); reported && len(r.History) >= maxLinks {
 		return casefile.Invalid("", "close the case", "the history has reached its limit of %d entries", maxLinks)
 	}
-	l.Previous, l.At, l.Case = party.Nonce(), j.party.Clock().UnixMilli(), r.Number
+	l.Previous, l.At, l.Case = local.Nonce(), j.member.Clock().UnixMilli(), r.Number
 	if len(r.History) > 0 {
 		l.Previous = j.head(r)
 	}
@@ -55,18 +55,18 @@ func (j *Coordinator) appendLink(r *casefile.Record, l link) error {
 }
 
 func (j *Coordinator) head(r *casefile.Record) gm.Digest {
-	return j.party.Engine.Sum(r.History[len(r.History)-1])
+	return j.member.Engine.Sum(r.History[len(r.History)-1])
 }
 
 // ReportHistory returns the history of a case for the API, with its proof if it has one.
 func (j *Coordinator) ReportHistory(r *casefile.Record) (list []cases.Link, proof *cases.Anchor, err error) {
 	for _, signed := range r.History {
 		var l link
-		if _, err := grounds.ReadSigned(signed, &l); err != nil {
+		if _, err := decision.ReadSigned(signed, &l); err != nil {
 			return nil, nil, err
 		}
-		hash := j.party.Engine.Sum(signed)
-		list = append(list, cases.Link{At: party.FromMillis(l.At), Step: l.Step, State: l.State, Result: l.Result,
+		hash := j.member.Engine.Sum(signed)
+		list = append(list, cases.Link{At: local.FromMillis(l.At), Step: l.Step, State: l.State, Result: l.Result,
 			Reason: l.Reason, By: l.By, Hash: hex.EncodeToString(hash[:]), Signed: signed})
 	}
 	if a := r.Anchor; a != nil {
@@ -82,7 +82,7 @@ func (j *Coordinator) ReportHistory(r *casefile.Record) (list []cases.Link, proo
 // rewrite or backdate those links unnoticed.
 func (j *Coordinator) Anchor(ctx context.Context) error {
 	var ids []ledger.ID
-	today := casefile.Midnight(j.party.Clock())
+	today := casefile.Midnight(j.member.Clock())
 	err := j.unanchored.EachSince(time.Time{}, func(key []byte, since time.Time) error {
 		if !since.Before(today) {
 			return records.ErrStop
@@ -95,14 +95,14 @@ func (j *Coordinator) Anchor(ctx context.Context) error {
 	if err != nil || len(ids) == 0 {
 		return err
 	}
-	tree, lengths := merkle.New(j.party.Engine), make([]int, len(ids))
+	tree, lengths := merkle.New(j.member.Engine), make([]int, len(ids))
 	for i, id := range ids {
 		r, err := j.store.Load(id)
 		if err != nil {
 			return err
 		}
 		head := j.head(r)
-		tree.Append(merkle.LeafHash(j.party.Engine, head[:]))
+		tree.Append(merkle.LeafHash(j.member.Engine, head[:]))
 		lengths[i] = len(r.History)
 	}
 	root, err := tree.RootAt(tree.Size())
@@ -126,13 +126,13 @@ func (j *Coordinator) Anchor(ctx context.Context) error {
 
 func (j *Coordinator) recordProgress(ctx context.Context, root gm.Digest) (index uint64, err error) {
 	id := ledger.NewID()
-	err = j.party.Append(ctx, "casework.Anchor", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id,
-		Author: j.party.Self, Origin: j.party.Clock().UnixMilli(),
+	err = j.member.Append(ctx, "casework.Anchor", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id,
+		Author: j.member.Self, Origin: j.member.Clock().UnixMilli(),
 		Statement: &ledger.Statement{Type: typeProgress, Commitment: root}})
 	if err != nil {
 		return 0, err
 	}
-	receipt, _, err := j.party.Receipt(ctx, j.party.Self, id)
+	receipt, _, err := j.member.Receipt(ctx, j.member.Self, id)
 	return receipt.Index, err
 }
 
@@ -144,7 +144,7 @@ func (j *Coordinator) keepAnchor(id ledger.ID, a casefile.Anchor) error {
 	}
 	r.Anchor = &a
 	if len(r.History) > a.Links {
-		return j.store.Commit(r, j.unanchored.Set(id[:], j.party.Clock()))
+		return j.store.Commit(r, j.unanchored.Set(id[:], j.member.Clock()))
 	}
 	return j.store.Commit(r, j.unanchored.Unset(id[:]))
 }

@@ -12,7 +12,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/casework/casefile"
 	"xinqiao/exchange/internal/core/jobs"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/ledger"
@@ -51,7 +51,7 @@ type Definitions interface {
 
 // Config is what a Coordinator needs. Every field is required.
 type Config struct {
-	Party    *party.Party
+	Member   *local.Member
 	DB       *records.DB
 	Store    *casefile.Store
 	Consents *consent.Manager
@@ -69,10 +69,10 @@ type Config struct {
 
 // A Coordinator deals with the other departments of one department's joint cases. It is safe for concurrent use.
 type Coordinator struct {
-	cfg   Config
-	party *party.Party
-	store *casefile.Store
-	local Local
+	cfg    Config
+	member *local.Member
+	store  *casefile.Store
+	local  Local
 
 	unanchored records.Ordered[time.Time]
 	unsent     jobs.Queue[records.Stamp] // by case and label
@@ -96,15 +96,15 @@ const jobsPerRun = 200
 func New(cfg Config) *Coordinator {
 	db := cfg.DB
 	unsent := records.NewPlain(db, "jointdue", records.Stamps(), records.UntilDone, records.Kept)
-	j := &Coordinator{cfg: cfg, party: cfg.Party, store: cfg.Store, local: cfg.Local,
+	j := &Coordinator{cfg: cfg, member: cfg.Member, store: cfg.Store, local: cfg.Local,
 		unanchored: records.ByTime(records.NewPlain(db, "joint", records.Times(), records.UntilDone, records.Kept)),
-		unsent: jobs.NewQueue(unsent, cfg.Party.Clock, jobs.Options[records.Stamp]{
+		unsent: jobs.NewQueue(unsent, cfg.Member.Clock, jobs.Options[records.Stamp]{
 			Valid:   func(j jobs.Job[records.Stamp]) bool { return len(j.Key) > len(ledger.ID{}) },
 			Due:     func(j jobs.Job[records.Stamp]) time.Time { return j.Value.At },
 			Group:   func(j jobs.Job[records.Stamp]) string { return j.Value.Label },
 			Workers: casefile.Workers, PerGroup: jobsPerRun,
 			// A restored lead returns a conflict for a report until it has caught up with the earlier steps.
-			Quiet: func(err error) bool { return party.IsTransient(err) || isCaseConflict(err) },
+			Quiet: func(err error) bool { return local.IsTransient(err) || isCaseConflict(err) },
 		}),
 	}
 	cfg.Store.Joint = j
@@ -117,7 +117,7 @@ func (j *Coordinator) QueueStats() jobs.Stats { return j.unsent.Stats() }
 // Run delivers messages, confirms withdrawals and anchors histories, until ctx ends.
 func (j *Coordinator) Run(ctx context.Context) {
 	var wg sync.WaitGroup
-	log := j.party.Log
+	log := j.member.Log
 	wg.Go(func() { j.unsent.Every(ctx, log, time.Second/2, "failed to deliver joint case messages", j.runDue) })
 	jobs.Every(ctx, log, 5*time.Second, "failed to record the progress of joint cases", j.Anchor)
 	wg.Wait()
@@ -134,7 +134,7 @@ func parseLabel(label string) (exchange.Dept, task) {
 
 // schedule returns the change that adds a job, or moves it to another time.
 func (j *Coordinator) schedule(id ledger.ID, dept exchange.Dept, t task, after time.Duration) records.Change {
-	stamp := records.Stamp{At: j.party.Clock().Add(after), Label: string(dept) + string(t)}
+	stamp := records.Stamp{At: j.member.Clock().Add(after), Label: string(dept) + string(t)}
 	return j.unsent.Enqueue(jobKey(id, dept, t), stamp)
 }
 
@@ -149,7 +149,7 @@ func (j *Coordinator) runDue(ctx context.Context) error {
 				continue
 			}
 			failed := batch[i : i+1]
-			if party.IsTransient(err) && t == sendMessages { // the next withdrawal may have another holder
+			if local.IsTransient(err) && t == sendMessages { // the next withdrawal may have another holder
 				failed = batch[i:]
 			}
 			var later []records.Change
@@ -157,7 +157,7 @@ func (j *Coordinator) runDue(ctx context.Context) error {
 				later = append(later, j.schedule(ledger.ID(job.Key), dept, t, resendAfter))
 			}
 			errs = append(errs, err, j.cfg.DB.Commit(later...))
-			if party.IsTransient(err) {
+			if local.IsTransient(err) {
 				break
 			}
 		}
@@ -177,14 +177,14 @@ func (j *Coordinator) do(ctx context.Context, id ledger.ID, dept exchange.Dept, 
 
 // Prepare numbers the new messages of a case that is about to be stored, and returns its new jobs.
 func (j *Coordinator) Prepare(r *casefile.Record) ([]records.Change, error) {
-	numberMessages(r, j.party.Clock())
+	numberMessages(r, j.member.Clock())
 	var changes []records.Change
 	for _, to := range r.Pending.Recipients {
 		changes = append(changes, j.schedule(r.ID, to, sendMessages, 0))
 	}
 	for i := range r.Peers {
 		if p := &r.Peers[i]; p.PendingSince == 0 && len(r.Withdrawals(p.Dept)) > 0 {
-			p.PendingSince = j.party.Clock().Unix()
+			p.PendingSince = j.member.Clock().Unix()
 			// The caller tries first.
 			changes = append(changes, j.schedule(r.ID, p.Dept, confirmWithdrawals, resendAfter))
 		}
@@ -194,7 +194,7 @@ func (j *Coordinator) Prepare(r *casefile.Record) ([]records.Change, error) {
 	}
 	_, marked, err := j.unanchored.Get(r.ID[:])
 	if !marked {
-		changes = append(changes, j.unanchored.Set(r.ID[:], j.party.Clock()))
+		changes = append(changes, j.unanchored.Set(r.ID[:], j.member.Clock()))
 	}
 	return changes, err
 }
@@ -211,8 +211,8 @@ func (j *Coordinator) Deletion(r *casefile.Record) []records.Change {
 
 // hasLeft reports whether a department is no longer a member. Nothing is released to it, and it will never respond.
 func (j *Coordinator) hasLeft(ctx context.Context, dept exchange.Dept) (bool, error) {
-	member, err := j.party.Fact(ctx, ledger.FactMember, string(dept))
-	return member != nil && !member.Active, party.LedgerError("casework.member", err)
+	member, err := j.member.Fact(ctx, ledger.FactMember, string(dept))
+	return member != nil && !member.Active, local.LedgerError("casework.member", err)
 }
 
 // hasUnsent reports whether a message has not reached a department yet.

@@ -14,7 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/casework/casefile"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
 )
@@ -61,7 +61,7 @@ func sealContext(from, to exchange.Dept) []byte {
 func (j *Coordinator) Flush(ctx context.Context, r *casefile.Record, l lang.Language) ([]cases.Step, error) {
 	deliver := func(p casefile.Peer) error { return j.deliver(ctx, r.ID, p.Dept) }
 	if err := casefile.Concurrently(r.Peers, deliver); err != nil {
-		j.party.Log.Debug("joint case messages stay queued", "id", r.ID.String(), "err", err)
+		j.member.Log.Debug("joint case messages stay queued", "id", r.ID.String(), "err", err)
 	}
 	r, err := j.store.Load(r.ID)
 	if err != nil {
@@ -88,7 +88,7 @@ func (j *Coordinator) deliver(ctx context.Context, id ledger.ID, to exchange.Dep
 		if m.Refer != nil {
 			entry, err := ledger.DecodeEntry(statement)
 			if err == nil {
-				err = j.party.Append(ctx, "casework.refer", entry)
+				err = j.member.Append(ctx, "casework.refer", entry)
 			}
 			if err != nil {
 				return err
@@ -102,7 +102,7 @@ func (j *Coordinator) deliver(ctx context.Context, id ledger.ID, to exchange.Dep
 		if refusal != nil && !exchange.Is(refusal, exchange.Invalid) && !exchange.Is(refusal, exchange.NotFound) {
 			return refusal
 		}
-		j.party.Crash("joint-after-send")
+		j.member.Crash("joint-after-send")
 		if err := j.markReferredScans(ctx, *m); err != nil {
 			return err
 		}
@@ -153,12 +153,12 @@ func (j *Coordinator) delivered(id ledger.ID, sent casefile.Message, refusal err
 	if err != nil {
 		return err
 	}
-	return j.store.Save(r, j.party.Clock()) // this department's later steps may be cancelled too
+	return j.store.Save(r, j.member.Clock()) // this department's later steps may be cancelled too
 }
 
 // refused handles a final refusal. That of a referral cancels its steps.
 func (j *Coordinator) refused(r *casefile.Record, sent casefile.Message, refusal error) error {
-	j.party.Log.Warn("a joint case message was refused", "id", r.ID.String(), "to", string(sent.To), "err", refusal)
+	j.member.Log.Warn("a joint case message was refused", "id", r.ID.String(), "to", string(sent.To), "err", refusal)
 	if sent.Extend != nil {
 		withdrawReplaced(r, sent.To)
 	}
@@ -169,7 +169,7 @@ func (j *Coordinator) refused(r *casefile.Record, sent casefile.Message, refusal
 }
 
 func (j *Coordinator) seal(ctx context.Context, m casefile.Message) ([]byte, error) {
-	recipient, err := j.party.ActiveRecipient(ctx, "casework.send", m.To)
+	recipient, err := j.member.ActiveRecipient(ctx, "casework.send", m.To)
 	if err != nil {
 		return nil, err
 	}
@@ -177,15 +177,15 @@ func (j *Coordinator) seal(ctx context.Context, m casefile.Message) ([]byte, err
 	if err != nil {
 		return nil, err
 	}
-	return envelope.Seal(j.party.Engine, rand.Reader, sealContext(j.party.Self, m.To), signed, recipient)
+	return envelope.Seal(j.member.Engine, rand.Reader, sealContext(j.member.Self, m.To), signed, recipient)
 }
 
 func (j *Coordinator) sign(domain string, v any) ([]byte, error) {
-	_, key, err := j.party.Signer("casework.sign")
+	_, key, err := j.member.Signer("casework.sign")
 	if err != nil {
 		return nil, err
 	}
-	return party.Sign(key, domain, v)
+	return local.Sign(key, domain, v)
 }
 
 // markReferredScans lets the links of referred consents survive a restore, once a message has handed them over.

@@ -17,7 +17,7 @@ func (j *Coordinator) nameToSend(r *casefile.Record, party string) casefile.Name
 	switch own := r.NameCheck(party).Result; {
 	case name.State.Cleared() && own.Vouched(): // as confirmed, it would turn their comparisons off
 		return own
-	case name.State == cases.NameUnchecked && !j.party.Ledger.Enabled(ledger.Feature06):
+	case name.State == cases.NameUnchecked && !j.member.Ledger.Enabled(ledger.Feature06):
 		return casefile.NameResult{State: cases.NamePending} // a node of 0.5.0 takes an unchecked name for cleared
 	}
 	return name
@@ -108,7 +108,7 @@ func (j *Coordinator) ReportVerdicts(r *casefile.Record) {
 			r.Send(r.Matter.Lead, casefile.Message{Mismatches: holders})
 		case c.Result.State != cases.NameMatched || c.Lead.State != cases.NameUnchecked || c.Lead.Vouched():
 		case slices.ContainsFunc(r.Outbox, sent) || slices.ContainsFunc(r.Delivered, sent):
-		case j.party.Ledger.Enabled(ledger.Feature06):
+		case j.member.Ledger.Enabled(ledger.Feature06):
 			r.Send(r.Matter.Lead, casefile.Message{Matches: holders})
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/casework/casefile"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 )
 
 // Receive handles another department's message about a joint case. When it returns nil, the message is stored, and a
@@ -37,7 +37,7 @@ func (j *Coordinator) Receive(ctx context.Context, from exchange.Dept, sealed []
 	if p == nil || p.Referral != m.Referral || r.Leads() != m.ForLead() {
 		return casefile.NoCase()
 	}
-	if r.State == cases.Open && isNew(p, j.party.Engine, m) || m.Close && r.AwaitsLead() {
+	if r.State == cases.Open && isNew(p, j.member.Engine, m) || m.Close && r.AwaitsLead() {
 		if m.News != nil {
 			err = j.receiveReport(ctx, r, from, *m.News, signed)
 		} else if len(m.Mismatches) > 0 {
@@ -49,7 +49,7 @@ func (j *Coordinator) Receive(ctx context.Context, from exchange.Dept, sealed []
 		}
 		if err == nil {
 			_ = j.local.FollowRejections(ctx, r) // a rejection counts even without the ledger; advance retries
-			err = j.store.Save(r, j.party.Clock())
+			err = j.store.Save(r, j.member.Clock())
 		}
 	}
 	if err != nil || m.Refer == nil && m.Extend == nil && !m.Close {
@@ -72,15 +72,15 @@ func (j *Coordinator) openMessage(ctx context.Context, from exchange.Dept, seale
 		return &exchange.Error{Kind: exchange.Forged, Code: code, Op: op, Err: err,
 			Msg: "the message about a joint case does not verify"}
 	}
-	member, err := j.party.Member(ctx, from)
+	member, err := j.member.Member(ctx, from)
 	if err != nil {
-		return m, nil, party.LedgerError(op, err)
+		return m, nil, local.LedgerError(op, err)
 	}
-	if signed, err = j.party.Unseal(sealContext(from, j.party.Self), sealed); err != nil {
+	if signed, err = j.member.Unseal(sealContext(from, j.member.Self), sealed); err != nil {
 		return m, nil, forged(exchange.CodeEnvelope, err)
 	}
-	_, err = j.party.VerifyMessage(member, from, domainMessage, signed, &m, j.party.Clock())
-	if err != nil || !member.Active(j.party.Clock()) || m.Suite != gm.Suite || m.To != j.party.Self {
+	_, err = j.member.VerifyMessage(member, from, domainMessage, signed, &m, j.member.Clock())
+	if err != nil || !member.Active(j.member.Clock()) || m.Suite != gm.Suite || m.To != j.member.Self {
 		return m, nil, forged(exchange.CodeSignature, err)
 	}
 	return m, signed, nil
@@ -110,7 +110,7 @@ func (j *Coordinator) receiveReport(ctx context.Context, r *casefile.Record, fro
 // receiveFromLead applies a message from the lead.
 func (j *Coordinator) receiveFromLead(ctx context.Context, r *casefile.Record, m casefile.Message) error {
 	if r.State == cases.Closed {
-		endPart(r, "", j.party.Clock())
+		endPart(r, "", j.member.Clock())
 		return nil
 	}
 	if err := j.receiveNames(ctx, r, m.Names); err != nil {
@@ -127,7 +127,7 @@ func (j *Coordinator) receiveFromLead(ctx context.Context, r *casefile.Record, m
 		} else if st.State.Ended() || sent.State != cases.Cancelled {
 			continue
 		}
-		st.State, st.Changed = sent.State, j.party.Clock().Unix()
+		st.State, st.Changed = sent.State, j.member.Clock().Unix()
 		r.Emit(exchange.EventCaseProgress)
 	}
 	if len(m.Form) > 0 {
@@ -148,7 +148,7 @@ func (j *Coordinator) receiveFromLead(ctx context.Context, r *casefile.Record, m
 		}
 	}
 	if m.Close {
-		endPart(r, "", j.party.Clock())
+		endPart(r, "", j.member.Clock())
 	}
 	return nil
 }

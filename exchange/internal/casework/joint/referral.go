@@ -11,7 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/casework/casefile"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/matter"
@@ -54,7 +54,7 @@ func (j *Coordinator) Start(ctx context.Context, r *casefile.Record) error {
 }
 
 func (j *Coordinator) refer(r *casefile.Record, to exchange.Dept) error {
-	f := &casefile.Referral{Salt: party.Nonce(), Matter: r.Matter.Matter, Version: r.Matter.Version, Number: r.Number,
+	f := &casefile.Referral{Salt: local.Nonce(), Matter: r.Matter.Matter, Version: r.Matter.Version, Number: r.Number,
 		Lang:    r.Lang,
 		Created: r.Created, NotAfter: r.NotAfter, Form: formFor(r, to)}
 	for _, p := range r.People {
@@ -73,8 +73,8 @@ func (j *Coordinator) refer(r *casefile.Record, to exchange.Dept) error {
 	}
 	id := ledger.NewID()
 	statement, err := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id, Author: r.Self,
-		Origin: j.party.Clock().UnixMilli(),
-		Statement: &ledger.Statement{Type: typeReferral, Commitment: commitmentOf(f, j.party.Engine),
+		Origin: j.member.Clock().UnixMilli(),
+		Statement: &ledger.Statement{Type: typeReferral, Commitment: commitmentOf(f, j.member.Engine),
 			Content: []byte(to)},
 	}.Encode()
 	r.Peers = append(r.Peers, casefile.Peer{Dept: to, Referral: id, Statement: statement})
@@ -129,25 +129,25 @@ func refersTo(entry ledger.Entry, dept exchange.Dept) bool {
 // requests, and why, comes from the published definition and not from the lead's message.
 func (j *Coordinator) acceptReferral(ctx context.Context, lead exchange.Dept, id ledger.ID, f *casefile.Referral) (
 	*casefile.Record, error) {
-	_, entry, err := j.party.Receipt(ctx, lead, id)
+	_, entry, err := j.member.Receipt(ctx, lead, id)
 	if err != nil {
 		return nil, err
 	}
-	if !refersTo(entry, j.party.Self) || entry.Statement.Commitment != commitmentOf(f, j.party.Engine) {
+	if !refersTo(entry, j.member.Self) || entry.Statement.Commitment != commitmentOf(f, j.member.Engine) {
 		return nil, badReferral("it is not the one that the ledger records")
 	}
 	def, err := j.cfg.Matters.DefinitionAt(ctx, f.Matter, lead, f.Version)
 	if err != nil {
 		return nil, err
 	}
-	law, err := j.party.Law(ctx)
+	law, err := j.member.Law(ctx)
 	if err != nil {
 		return nil, err
 	}
-	r := &casefile.Record{ID: id, State: cases.Open, Self: j.party.Self, Matter: def, Number: f.Number, Lang: f.Lang,
-		Created: f.Created, NotAfter: f.NotAfter, Expires: j.cfg.KeptUntil(law, j.party.Clock()).Unix(),
+	r := &casefile.Record{ID: id, State: cases.Open, Self: j.member.Self, Matter: def, Number: f.Number, Lang: f.Lang,
+		Created: f.Created, NotAfter: f.NotAfter, Expires: j.cfg.KeptUntil(law, j.member.Clock()).Unix(),
 		Peers: []casefile.Peer{{Dept: lead, Referral: id}}}
-	if err := adopt(r, f, j.party.PopulationOf); err != nil {
+	if err := adopt(r, f, j.member.PopulationOf); err != nil {
 		return nil, err
 	}
 	if err := enterForwarded(r, f.Form); err != nil {
@@ -244,7 +244,7 @@ func (j *Coordinator) checkReferredConsent(ctx context.Context, r *casefile.Reco
 	}
 	if b.Kind != exchange.BasisConsent || c.Basis != exchange.BasisConsent || c.Sheet == nil || c.Grantee != r.Self ||
 		c.Provider != b.Provider || c.Subject != r.Person(b.Party).Subject || c.Matter != r.Matter.Matter ||
-		c.Case != r.Number || time.Unix(c.NotBefore, 0).After(j.party.Clock().Add(exchange.SignedAhead)) {
+		c.Case != r.Number || time.Unix(c.NotBefore, 0).After(j.member.Clock().Add(exchange.SignedAhead)) {
 		return badReferral("a consent belongs to another case")
 	}
 	b.Authority = ledger.ID(c.ID).String()
@@ -262,7 +262,7 @@ func (j *Coordinator) checkReferredConsent(ctx context.Context, r *casefile.Reco
 		return err
 	}
 	if err != nil || !witnessed {
-		j.party.Log.Warn("rejected a referred consent", "lead", string(r.Matter.Lead), "witnessed", witnessed,
+		j.member.Log.Warn("rejected a referred consent", "lead", string(r.Matter.Lead), "witnessed", witnessed,
 			"err", err)
 		b.Consent, b.Authority = nil, ""
 		why := casefile.BadConsent
@@ -279,11 +279,11 @@ func (j *Coordinator) checkReferredConsent(ctx context.Context, r *casefile.Reco
 // checkUnused refuses a consent that is on the ledger already, unless this department has registered it for the same
 // referral, and has then lost the case in a restore.
 func (j *Coordinator) checkUnused(ctx context.Context, r *casefile.Record, b *casefile.Basis) error {
-	f, err := j.party.Fact(ctx, ledger.FactAuthority, b.Authority)
+	f, err := j.member.Fact(ctx, ledger.FactAuthority, b.Authority)
 	if err != nil || f == nil {
-		return party.LedgerError("casework.Receive", err)
+		return local.LedgerError("casework.Receive", err)
 	}
-	referred, _, errEntry := j.party.Ledger.Lookup(r.Matter.Lead, r.ID)
+	referred, _, errEntry := j.member.Ledger.Lookup(r.Matter.Lead, r.ID)
 	_, used, errIndex := j.store.ByRef(b.Authority)
 	if err := errors.Join(errEntry, errIndex); err != nil {
 		return err
@@ -297,7 +297,7 @@ func (j *Coordinator) checkUnused(ctx context.Context, r *casefile.Record, b *ca
 // witnessedByLead reports whether the officers of a consent are different people on the lead's roster.
 func (j *Coordinator) witnessedByLead(ctx context.Context, lead exchange.Dept, c authority.Collection,
 	tickets []authority.Ticket) (ok bool, err error) {
-	err = j.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	err = j.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		var seen []authority.Ticket
 		ok = true
 		for _, officer := range []exchange.Operator{c.Officer, c.Second} {
@@ -306,10 +306,10 @@ func (j *Coordinator) witnessedByLead(ctx context.Context, lead exchange.Dept, c
 				ok = ok && officer == ""
 				continue
 			}
-			serves, _ := j.party.Reader.Serves(v, lead, *t)
+			serves, _ := j.member.Reader.Serves(v, lead, *t)
 			ok, seen = ok && serves && !slices.ContainsFunc(seen, t.SamePerson), append(seen, *t)
 		}
 		return nil
 	})
-	return ok, party.LedgerError("casework.Receive", err)
+	return ok, local.LedgerError("casework.Receive", err)
 }

@@ -38,7 +38,7 @@ func (j *Coordinator) partners(ctx context.Context) (list []exchange.Dept, err e
 	}
 	for _, m := range matters {
 		for _, st := range m.Steps {
-			switch self := j.party.Self; {
+			switch self := j.member.Self; {
 			case m.Lead == self && st.Department != self:
 				list = casefile.Union(list, st.Department)
 			case m.Lead != self && st.Department == self:
@@ -79,7 +79,7 @@ func (j *Coordinator) resyncCase(ctx context.Context, id ledger.ID, dept exchang
 		return err
 	}
 	return j.store.ChangeOpen(id, func(r *casefile.Record) error {
-		endPart(r, "", j.party.Clock())
+		endPart(r, "", j.member.Clock())
 		return nil
 	})
 }
@@ -120,7 +120,7 @@ func RepeatReport(r *casefile.Record, n casefile.StepReport) {
 func (j *Coordinator) caseNotFound(r *casefile.Record, sent casefile.Message) error {
 	switch {
 	case !r.Leads():
-		endPart(r, caseLost, j.party.Clock())
+		endPart(r, caseLost, j.member.Clock())
 		return nil
 	case slices.ContainsFunc(r.Delivered, func(m casefile.Message) bool { return m.To == sent.To && m.Refer != nil }):
 		r.Peer(sent.To).NotFound = sent.Number

@@ -13,7 +13,7 @@ import (
 )
 
 func (j *Coordinator) workdays(ctx context.Context) (calendar.Calendar, error) {
-	base, err := j.party.Baseline(ctx)
+	base, err := j.member.Baseline(ctx)
 	if err != nil || base == nil {
 		return calendar.Shipped(), err
 	}
@@ -39,7 +39,7 @@ func (j *Coordinator) ReportSteps(ctx context.Context, r *casefile.Record, l lan
 		if st.Due != 0 && st.State != cases.Cancelled {
 			at := out.Changed
 			if st.Running() {
-				at = j.party.Clock()
+				at = j.member.Clock()
 			}
 			out.Due = time.Unix(st.Due, 0).UTC()
 			out.Overdue, out.DaysLate = !at.Before(out.Due), days.Late(calendar.Deadline{End: out.Due}, at)
@@ -53,7 +53,7 @@ func (j *Coordinator) ReportSteps(ctx context.Context, r *casefile.Record, l lan
 func (j *Coordinator) NoteOverdue(r *casefile.Record) error {
 	for i := range r.Steps {
 		st := &r.Steps[i]
-		if !r.AwaitsDue(st) || j.party.Clock().Unix() < st.Due {
+		if !r.AwaitsDue(st) || j.member.Clock().Unix() < st.Due {
 			continue
 		}
 		if r.Leads() {
@@ -75,7 +75,7 @@ func (j *Coordinator) ApplyReport(ctx context.Context, r *casefile.Record, st *c
 	if err != nil {
 		return err
 	}
-	now, before, dept := j.party.Clock(), slices.Clone(r.Steps), r.StepSpec(st.ID).Department
+	now, before, dept := j.member.Clock(), slices.Clone(r.Steps), r.StepSpec(st.ID).Department
 	paused, due := time.Unix(st.Changed, 0), time.Unix(st.Due, 0)
 	if st.State == cases.SupplementNeeded && n.State != cases.SupplementNeeded && n.State != cases.Overdue &&
 		paused.Before(due) {
@@ -105,7 +105,7 @@ func (j *Coordinator) settleSteps(r *casefile.Record, days calendar.Calendar) er
 		if slices.ContainsFunc(spec.After, failed) {
 			err = j.setStep(r, st, cases.Cancelled, "")
 		} else if !slices.ContainsFunc(spec.After, open) {
-			st.Due = days.After(j.party.Clock(), spec.WorkingDays).End.Unix()
+			st.Due = days.After(j.member.Clock(), spec.WorkingDays).End.Unix()
 			err = j.setStep(r, st, cases.Referred, "")
 		}
 		if err != nil {
@@ -117,7 +117,7 @@ func (j *Coordinator) settleSteps(r *casefile.Record, days calendar.Calendar) er
 
 // setStep is a change that the lead makes by itself.
 func (j *Coordinator) setStep(r *casefile.Record, st *casefile.Step, state cases.StepState, reason string) error {
-	st.State, st.Reason, st.Changed = state, reason, j.party.Clock().Unix()
+	st.State, st.Reason, st.Changed = state, reason, j.member.Clock().Unix()
 	return j.appendLink(r, link{Step: st.ID, State: string(state), Reason: reason, By: r.Self})
 }
 
@@ -182,7 +182,7 @@ func (j *Coordinator) recall(r *casefile.Record, dept exchange.Dept) error {
 // Close cancels what is unfinished in a joint case. The lead also ends its history.
 func (j *Coordinator) Close(r *casefile.Record) error {
 	if !r.Leads() || len(r.Steps) == 0 {
-		cancelOwnSteps(r, "", j.party.Clock())
+		cancelOwnSteps(r, "", j.member.Clock())
 		return nil
 	}
 	for i := range r.Steps {

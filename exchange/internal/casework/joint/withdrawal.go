@@ -9,8 +9,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/casework/casefile"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -30,7 +30,7 @@ const (
 func (j *Coordinator) ConfirmAll(ctx context.Context, r *casefile.Record) {
 	confirm := func(p casefile.Peer) error { return j.confirm(ctx, r.ID, p.Dept) }
 	if err := casefile.Concurrently(r.Peers, confirm); err != nil {
-		j.party.Log.Debug("a withdrawal stays pending", "id", r.ID.String(), "err", err)
+		j.member.Log.Debug("a withdrawal stays pending", "id", r.ID.String(), "err", err)
 	}
 }
 
@@ -75,10 +75,10 @@ func (j *Coordinator) enforce(ctx context.Context, r *casefile.Record, w casefil
 
 // effectOf reads the ledger after r was loaded, so that it sees whatever the delivered messages have caused.
 func (j *Coordinator) effectOf(ctx context.Context, r *casefile.Record, w casefile.Withdrawal) (e effect, err error) {
-	if !j.party.Clock().Before(r.BasisExpiry(w.Basis).Add(grounds.ClockSkew)) { // also by the holder's clock
+	if !j.member.Clock().Before(r.BasisExpiry(w.Basis).Add(decision.ClockSkew)) { // also by the holder's clock
 		return ended, nil
 	}
-	if err := j.party.Sync(ctx); err != nil {
+	if err := j.member.Sync(ctx); err != nil {
 		return unknownEffect, err
 	}
 	if left, err := j.hasLeft(ctx, w.Grantee); err != nil {
@@ -87,14 +87,14 @@ func (j *Coordinator) effectOf(ctx context.Context, r *casefile.Record, w casefi
 		return ended, nil
 	}
 	delivered := !hasUnsent(r, w.Grantee)
-	err = j.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	err = j.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		f := v.Fact(ledger.FactAuthority, w.Key())
 		switch {
 		case f == nil && (delivered || w.Consent == nil && !hasBegun(r, w.Basis)):
 			e = ended
 		case f == nil:
 			e = unknownEffect
-		case grounds.Standing(v, f).State != policy.StateActive:
+		case decision.AuthorityStatus(v, f).State != policy.StateActive:
 			e = ended
 		case w.Partly && delivered && len(f.Wider()) > 0:
 			e = narrowed
@@ -104,7 +104,7 @@ func (j *Coordinator) effectOf(ctx context.Context, r *casefile.Record, w casefi
 		return nil
 	})
 	if err != nil {
-		return unknownEffect, party.LedgerError("casework.confirm", err)
+		return unknownEffect, local.LedgerError("casework.confirm", err)
 	}
 	return e, nil
 }
@@ -148,26 +148,26 @@ func (j *Coordinator) noteEffects(id ledger.ID, dept exchange.Dept, pending []ca
 // had referred a case to its grantee. It does not show which bases belong to that case; see DESIGN.md.
 func (j *Coordinator) withdrawForLead(ctx context.Context, lead exchange.Dept, c call) error {
 	const op = "casework.Answer"
-	if err := j.party.Sync(ctx); err != nil {
+	if err := j.member.Sync(ctx); err != nil {
 		return err
 	}
-	index, recorded, errEntry := j.party.Ledger.Lookup(lead, c.Referral)
-	f, errFact := j.party.Fact(ctx, ledger.FactAuthority, c.Authority)
+	index, recorded, errEntry := j.member.Ledger.Lookup(lead, c.Referral)
+	f, errFact := j.member.Fact(ctx, ledger.FactAuthority, c.Authority)
 	if err := errors.Join(errEntry, errFact); err != nil {
-		return party.LedgerError(op, err)
+		return local.LedgerError(op, err)
 	}
 	refusal := casefile.Invalid("", "", "the legal basis is not one of a joint case that the caller leads")
-	if !recorded || f == nil || f.Version <= index || f.Provider != j.party.Self && f.Grantee != j.party.Self {
+	if !recorded || f == nil || f.Version <= index || f.Provider != j.member.Self && f.Grantee != j.member.Self {
 		return refusal
 	}
-	_, entry, err := j.party.EntryAt(index)
+	_, entry, err := j.member.EntryAt(index)
 	if err != nil {
-		return party.LedgerError(op, err)
+		return local.LedgerError(op, err)
 	}
 	if !refersTo(entry, f.Grantee) {
 		return refusal
 	}
-	j.party.Log.Info("withdrawing a legal basis for the lead of a joint case", "lead", string(lead),
+	j.member.Log.Info("withdrawing a legal basis for the lead of a joint case", "lead", string(lead),
 		"authority", c.Authority)
 	_, err = j.cfg.Consents.Withdraw(ctx, "node", c.Authority, exchange.Heard{LoggedIn: true}, "lead:"+string(lead))
 	return err

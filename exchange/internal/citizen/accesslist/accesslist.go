@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 )
@@ -35,7 +35,7 @@ type Index interface {
 
 // Config is what a Service needs. Every field is required.
 type Config struct {
-	Party   *party.Party
+	Member  *local.Member
 	Network citizen.Network
 	Index   Index
 	// Deliveries returns the indices of the delivered tables that had a row under one of a person's identifiers.
@@ -45,20 +45,20 @@ type Config struct {
 	// Misused reports which of the entries have the final verdict of misuse in this department's reviews.
 	Misused func(indices []uint64) (map[uint64]bool, error)
 	// Predecessor returns the keys of a withdrawn department, or nil if this node does not keep them.
-	Predecessor func(context.Context, exchange.Dept) (party.Keys, error)
+	Predecessor func(context.Context, exchange.Dept) (local.Keys, error)
 	// Sync waits until this node has verified everything that the leader has applied.
 	Sync func(context.Context) error
 }
 
 // A Service implements citizen.Accesses, and answers the service centre. It is safe for concurrent use.
 type Service struct {
-	cfg   Config
-	party *party.Party
+	cfg    Config
+	member *local.Member
 }
 
 // New returns a Service and registers its operations.
 func New(cfg Config) *Service {
-	s := &Service{cfg: cfg, party: cfg.Party}
+	s := &Service{cfg: cfg, member: cfg.Member}
 	cfg.Network.Handle(opStatement, s.state)
 	cfg.Network.HandleMember(opUnreturned, s.stateUnreturned)
 	return s
@@ -68,7 +68,7 @@ func New(cfg Config) *Service {
 type entries map[uint64]ledger.Recorded
 
 // add reads an entry into e, unless it is there.
-func (e entries) add(p *party.Party, index uint64) (ledger.Recorded, error) {
+func (e entries) add(p *local.Member, index uint64) (ledger.Recorded, error) {
 	if r, ok := e[index]; ok {
 		return r, nil
 	}
@@ -82,7 +82,7 @@ func (e entries) add(p *party.Party, index uint64) (ledger.Recorded, error) {
 
 // addTagged adds the entries below size that have one of a holder's tags. It finds the newest with each tag in this
 // node's own replica, and follows the back-links from there.
-func (e entries) addTagged(p *party.Party, s verify.ListStatement) error {
+func (e entries) addTagged(p *local.Member, s verify.ListStatement) error {
 	tags, err := s.HolderTags()
 	if err != nil {
 		return err

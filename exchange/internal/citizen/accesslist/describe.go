@@ -3,7 +3,7 @@ package accesslist
 import (
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/glossary"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger/verify"
 )
 
@@ -33,10 +33,10 @@ func describe(list verify.AccessList, g glossary.Glossary) citizen.AccessList {
 	}
 	for _, q := range list.Inquiries {
 		out.Inquiries = append(out.Inquiries,
-			citizen.Inquiry{Time: party.FromMillis(q.At), Method: citizen.Method(q.Method)})
+			citizen.Inquiry{Time: local.FromMillis(q.At), Method: citizen.Method(q.Method)})
 	}
 	for _, act := range list.Acts {
-		out.Acts = append(out.Acts, citizen.RepresentedAct{Time: party.FromMillis(act.At), Department: act.Department,
+		out.Acts = append(out.Acts, citizen.RepresentedAct{Time: local.FromMillis(act.At), Department: act.Department,
 			Kind: act.Kind, By: act.By, For: act.For})
 	}
 	return out

@@ -13,7 +13,7 @@ import (
 // former lists the holders that were withdrawn within a scope, without tags. A department that never had a catalogue
 // held nothing, and the holders' tags show its own requests.
 func (s *Service) former(ctx context.Context, scope verify.ListScope) (list []verify.StatedFormer, err error) {
-	err = s.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	err = s.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		list = nil
 		for _, m := range v.All(ledger.FactMember) {
 			dept := exchange.Dept(m.Key)
@@ -34,7 +34,7 @@ func (s *Service) stateFormer(
 ) ([]verify.StatedFormer, error) {
 	list, err := s.former(ctx, scope)
 	for i, f := range list {
-		if !slices.Contains(f.Successors, s.party.Self) {
+		if !slices.Contains(f.Successors, s.member.Self) {
 			continue
 		}
 		keys, err := s.cfg.Predecessor(ctx, f.Dept)
@@ -42,7 +42,7 @@ func (s *Service) stateFormer(
 			list[i].Tags, err = holderTags(keys, scope, subject)
 		}
 		if err != nil {
-			s.party.Log.Warn("failed to state a predecessor's tags", "member", string(f.Dept), "err", err)
+			s.member.Log.Warn("failed to state a predecessor's tags", "member", string(f.Dept), "err", err)
 		}
 	}
 	return list, err

@@ -11,7 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/glossary"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger/verify"
 )
@@ -94,13 +94,13 @@ func (s *Service) gather(ctx context.Context, who citizen.Login) (gathered, erro
 	}
 	g := gathered{entries: entries{}}
 	g.Signed, g.Names = map[exchange.Dept][]byte{}, verify.ListNames{}
-	g.Scope = verify.ListScope{Origin: s.party.Ledger.Origin(), Subject: who.Subject.Key(),
-		Size: s.party.Ledger.Verified(), At: s.party.Clock().UnixMilli(), Nonce: party.Nonce()}
+	g.Scope = verify.ListScope{Origin: s.member.Ledger.Origin(), Subject: who.Subject.Key(),
+		Size: s.member.Ledger.Verified(), At: s.member.Clock().UnixMilli(), Nonce: local.Nonce()}
 	replies, err := s.cfg.Network.CallAll(ctx, who, opStatement, canon.MustMarshal(g.Scope))
 	if err != nil {
 		return g, err
 	}
-	if g.glossary, err = glossary.Read(ctx, s.party); err != nil {
+	if g.glossary, err = glossary.Read(ctx, s.member); err != nil {
 		return g, err
 	}
 	if g.former, err = s.former(ctx, g.Scope); err != nil {
@@ -115,7 +115,7 @@ func (s *Service) gather(ctx context.Context, who citizen.Login) (gathered, erro
 			reply.Err = s.take(ctx, &g, reply)
 		}
 		if reply.Err != nil {
-			s.party.Log.Warn("a member gave no valid statement for an access list", "member", string(reply.Department),
+			s.member.Log.Warn("a member gave no valid statement for an access list", "member", string(reply.Department),
 				"err", reply.Err)
 		}
 	}
@@ -124,13 +124,13 @@ func (s *Service) gather(ctx context.Context, who citizen.Login) (gathered, erro
 
 // take adds a member's statement and the entries that it leads to, or nothing if the statement is invalid.
 func (s *Service) take(ctx context.Context, g *gathered, reply citizen.Reply) error {
-	member, err := s.party.Member(ctx, reply.Department)
+	member, err := s.member.Member(ctx, reply.Department)
 	if err != nil {
 		return err
 	}
 	var statement verify.ListStatement
-	cert, err := s.party.VerifyMessage(member, reply.Department, verify.DomainListStatement, reply.Body, &statement,
-		s.party.Clock())
+	cert, err := s.member.VerifyMessage(member, reply.Department, verify.DomainListStatement, reply.Body, &statement,
+		s.member.Clock())
 	if err != nil {
 		return err
 	}
@@ -143,11 +143,11 @@ func (s *Service) take(ctx context.Context, g *gathered, reply citizen.Reply) er
 		return err
 	}
 	found := entries{}
-	if err := found.addTagged(s.party, statement); err != nil {
+	if err := found.addTagged(s.member, statement); err != nil {
 		return err
 	}
 	for _, stated := range statement.Accesses {
-		r, err := found.add(s.party, stated.Index)
+		r, err := found.add(s.member, stated.Index)
 		if err != nil {
 			return err
 		}
@@ -169,9 +169,9 @@ func (s *Service) take(ctx context.Context, g *gathered, reply citizen.Reply) er
 // addErasures adds the entries that have erased the detail of an access.
 func (s *Service) addErasures(found entries) error {
 	for _, r := range slices.Collect(maps.Values(found)) {
-		by, erased, err := s.party.Ledger.Erased(r.Entry.Author, r.Entry.ID)
+		by, erased, err := s.member.Ledger.Erased(r.Entry.Author, r.Entry.ID)
 		if err == nil && erased {
-			_, err = found.add(s.party, by)
+			_, err = found.add(s.member, by)
 		}
 		if err != nil {
 			return err

@@ -10,10 +10,10 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/citizen/inquiry"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/glossary"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/normalize"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
@@ -25,7 +25,7 @@ const maxScopeAge = 2 * time.Minute
 
 // state returns this member's signed statement about the person.
 func (s *Service) state(ctx context.Context, who citizen.Login, request []byte) ([]byte, error) {
-	statement := verify.ListStatement{Dept: s.party.Self}
+	statement := verify.ListStatement{Dept: s.member.Self}
 	if err := canon.Unmarshal(request, &statement.Scope); err != nil {
 		return nil, badScope()
 	}
@@ -33,7 +33,7 @@ func (s *Service) state(ctx context.Context, who citizen.Login, request []byte) 
 	if err := s.checkScope(ctx, who, scope); err != nil {
 		return nil, err
 	}
-	tags, err := holderTags(s.party.Keys, scope, who.Subject)
+	tags, err := holderTags(s.member.Keys, scope, who.Subject)
 	if err != nil {
 		return nil, err
 	}
@@ -46,7 +46,7 @@ func (s *Service) state(ctx context.Context, who citizen.Login, request []byte) 
 		return nil, err
 	}
 	// The current login was recorded after the scope was drawn, and may not be verified yet.
-	viewings, err := s.cfg.Index.About(ctx, scope.Subject, ledger.KindView, s.party.Ledger.Size(), maxAccesses)
+	viewings, err := s.cfg.Index.About(ctx, scope.Subject, ledger.KindView, s.member.Ledger.Size(), maxAccesses)
 	if err != nil {
 		return nil, err
 	}
@@ -59,19 +59,19 @@ func (s *Service) state(ctx context.Context, who citizen.Login, request []byte) 
 	if statement.Former, err = s.stateFormer(ctx, scope, who.Subject); err != nil {
 		return nil, err
 	}
-	cert, key, err := s.party.Signer("accesslist.State")
+	cert, key, err := s.member.Signer("accesslist.State")
 	if err != nil {
 		return nil, err
 	}
 	statement.Certificate = cert
-	return party.Sign(key, verify.DomainListStatement, statement)
+	return local.Sign(key, verify.DomainListStatement, statement)
 }
 
 // holderTags returns a holder's tags of a subject, in the order of a statement.
-func holderTags(keys party.Keys, scope verify.ListScope, subject exchange.Subject) (tags []ledger.Tag, err error) {
+func holderTags(keys local.Keys, scope verify.ListScope, subject exchange.Subject) (tags []ledger.Tag, err error) {
 	for _, epoch := range scope.Epochs() {
 		for _, denied := range []bool{false, true} {
-			tag, err := party.HolderTag(keys, epoch, subject, denied)
+			tag, err := local.HolderTag(keys, epoch, subject, denied)
 			if err != nil {
 				return nil, err
 			}
@@ -87,19 +87,19 @@ func badScope() error {
 }
 
 func (s *Service) checkScope(ctx context.Context, who citizen.Login, scope verify.ListScope) error {
-	at := party.FromMillis(scope.At)
-	age := s.party.Clock().Sub(at)
-	if scope.Origin != s.party.Ledger.Origin() || scope.Subject != who.Subject.Key() ||
-		age < -grounds.ClockSkew || age > maxScopeAge {
+	at := local.FromMillis(scope.At)
+	age := s.member.Clock().Sub(at)
+	if scope.Origin != s.member.Ledger.Origin() || scope.Subject != who.Subject.Key() ||
+		age < -decision.ClockSkew || age > maxScopeAge {
 		return badScope()
 	}
-	if err := s.party.Ledger.AwaitVerified(ctx, scope.Size); err != nil {
-		return party.LedgerError("accesslist.State", err)
+	if err := s.member.Ledger.AwaitVerified(ctx, scope.Size); err != nil {
+		return local.LedgerError("accesslist.State", err)
 	}
-	if scope.Size >= s.party.Ledger.Verified() {
+	if scope.Size >= s.member.Ledger.Verified() {
 		return nil
 	}
-	firstLeftOut, _, err := s.party.EntryAt(scope.Size)
+	firstLeftOut, _, err := s.member.EntryAt(scope.Size)
 	if err == nil && at.Sub(firstLeftOut.At()) > maxScopeAge {
 		return badScope()
 	}
@@ -111,7 +111,7 @@ func (s *Service) accesses(
 	ctx context.Context, subject exchange.Subject, statement verify.ListStatement,
 ) (entries, error) {
 	scope, found := statement.Scope, entries{}
-	if err := found.addTagged(s.party, statement); err != nil {
+	if err := found.addTagged(s.member, statement); err != nil {
 		return nil, err
 	}
 	// Before the search: a detail that arrives in between is then found twice instead of never.
@@ -123,10 +123,10 @@ func (s *Service) accesses(
 		return nil, err
 	}
 	for _, row := range rows {
-		if row.DeferredUntil.After(party.FromMillis(scope.At)) {
+		if row.DeferredUntil.After(local.FromMillis(scope.At)) {
 			continue
 		}
-		if _, err := found.add(s.party, row.Index); err != nil {
+		if _, err := found.add(s.member, row.Index); err != nil {
 			return nil, err
 		}
 	}
@@ -138,7 +138,7 @@ func (s *Service) accesses(
 		if index >= scope.Size {
 			continue
 		}
-		if _, err := found.add(s.party, index); err != nil {
+		if _, err := found.add(s.member, index); err != nil {
 			return nil, err
 		}
 	}
@@ -172,7 +172,7 @@ func (s *Service) addAccesses(ctx context.Context, statement *verify.ListStateme
 	if len(found) == 0 {
 		return nil
 	}
-	g, err := glossary.Read(ctx, s.party)
+	g, err := glossary.Read(ctx, s.member)
 	statement.Names = namesOf(statement.Accesses, found, g)
 	return err
 }
@@ -186,15 +186,15 @@ func (s *Service) addUnanswered(
 		return err
 	}
 	for _, index := range waiting {
-		leaf, entry, err := s.party.EntryAt(index)
+		leaf, entry, err := s.member.EntryAt(index)
 		if err != nil {
 			return err
 		}
 		a := entry.Access
-		if a == nil || a.Requester != s.party.Self {
+		if a == nil || a.Requester != s.member.Self {
 			continue
 		}
-		tag, err := s.party.RequesterTag(a.Epoch, a.Holder, subject)
+		tag, err := s.member.RequesterTag(a.Epoch, a.Holder, subject)
 		if err != nil {
 			return err
 		}
@@ -208,7 +208,7 @@ func (s *Service) addUnanswered(
 // detail returns what the person sees of an access, or nil if this node lacks its detail. It leaves out the officers,
 // the values that were compared, and the reasons of a denial.
 func (s *Service) detail(e ledger.Entry) (*verify.StatedDetail, error) {
-	raw, ok, err := s.party.Body(e.Author, e.ID)
+	raw, ok, err := s.member.Body(e.Author, e.ID)
 	if err != nil || !ok {
 		return nil, err
 	}
@@ -221,7 +221,7 @@ func (s *Service) detail(e ledger.Entry) (*verify.StatedDetail, error) {
 	if body.Subject.Kind == exchange.Area {
 		d.Area = body.Subject.ID
 	}
-	q, err := party.ReadUnverified(body.Request)
+	q, err := local.ReadUnverified(body.Request)
 	d.Roll = uint32(body.Subject.RollSize())
 	d.Hit = d.Roll > 0 && q.Admission != nil
 	if q.Authority != nil {

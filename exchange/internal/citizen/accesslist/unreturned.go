@@ -48,7 +48,7 @@ func (s *Service) addUnreturned(ctx context.Context, list *citizen.AccessList, g
 }
 
 func (s *Service) removedMembers(ctx context.Context) (removed []exchange.Dept, err error) {
-	err = s.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	err = s.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		removed = nil
 		for _, m := range v.All(ledger.FactMember) {
 			if !m.Active {

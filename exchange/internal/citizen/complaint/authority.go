@@ -10,7 +10,7 @@ import (
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -32,11 +32,11 @@ func sealedContext(id string, due time.Time) []byte {
 
 // seal leaves a complaint's content to the sharing authority alone.
 func (d *Desk) seal(r *record) error {
-	authority, err := d.party.AuthorityRecipient()
+	authority, err := d.member.AuthorityRecipient()
 	if err != nil {
 		return err
 	}
-	r.Sealed, err = envelope.Seal(d.party.Engine, rand.Reader, sealedContext(r.ID.String(), r.due()),
+	r.Sealed, err = envelope.Seal(d.member.Engine, rand.Reader, sealedContext(r.ID.String(), r.due()),
 		canon.MustMarshal(r.Content), authority)
 	r.Content, r.Filed = content{}, dayOf(time.UnixMilli(r.Filed)).UnixMilli()
 	return err
@@ -71,21 +71,21 @@ func SignAnswer(key ledger.Signer, id string, upheld bool, text string) ([]byte,
 	if text, err = cleanText(text); err != nil {
 		return nil, err
 	}
-	return party.Sign(key, domainAnswer, signedAnswer{ID: parsed, Upheld: upheld, Text: text})
+	return local.Sign(key, domainAnswer, signedAnswer{ID: parsed, Upheld: upheld, Text: text})
 }
 
 // Submit closes a sealed complaint with the sharing authority's answer, and returns its id.
 func (d *Desk) Submit(ctx context.Context, signed []byte) (string, error) {
-	authority, err := d.party.Member(ctx, exchange.Authority)
+	authority, err := d.member.Member(ctx, exchange.Authority)
 	if err != nil {
 		return "", err
 	}
-	_, key, err := d.party.SigningCert(authority.Certs.Sign, d.party.Clock())
+	_, key, err := d.member.SigningCert(authority.Certs.Sign, d.member.Clock())
 	if err != nil {
 		return "", fmt.Errorf("check the sharing authority's certificate: %w", err)
 	}
 	var a signedAnswer
-	if err := party.OpenSigned(d.party.Engine, key, domainAnswer, signed, &a); err != nil {
+	if err := local.OpenSigned(d.member.Engine, key, domainAnswer, signed, &a); err != nil {
 		return "", &exchange.Error{Kind: exchange.Forged, Code: exchange.CodeSignature, Err: err,
 			Msg:  "the file is not an answer that the sharing authority has signed",
 			Hint: "the authority makes one with xinqiao complaint answer"}

@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 )
 
 // Complain files a complaint against the requester of one of the person's accesses.
@@ -27,14 +27,14 @@ func (d *Desk) Complain(ctx context.Context, who citizen.Login, access, text str
 	if r.About, err = d.aboutTag(r.Person[:], []byte(a.ID)); err != nil {
 		return citizen.Complaint{}, err
 	}
-	r.Department, r.Salt = a.Requester, party.Nonce()
+	r.Department, r.Salt = a.Requester, local.Nonce()
 	r.Content = content{Subject: who.Subject, Text: text, Access: a.ID, Entry: a.Index}
-	if r.Department == d.party.Self {
+	if r.Department == d.member.Self {
 		if err := d.seal(&r); err != nil {
 			return citizen.Complaint{}, err
 		}
 	}
-	defer d.party.DB.Lock(lockName(r.Person[:]))()
+	defer d.member.DB.Lock(lockName(r.Person[:]))()
 	if err := d.checkQuota(r); err != nil {
 		return citizen.Complaint{}, err
 	}
@@ -76,6 +76,6 @@ func (d *Desk) Complaints(_ context.Context, who citizen.Login) ([]citizen.Compl
 
 func (d *Desk) complaint(r record) citizen.Complaint {
 	return citizen.Complaint{ID: r.ID.String(), Department: r.Department, ToAuthority: r.Sealed != nil,
-		Access: r.Content.Access, Text: r.Content.Text, Filed: party.FromMillis(r.Filed), Due: r.due(),
-		Overdue: r.state(d.party.Clock()) == stateOverdue, Answer: r.Answer.public()}
+		Access: r.Content.Access, Text: r.Content.Text, Filed: local.FromMillis(r.Filed), Due: r.due(),
+		Overdue: r.state(d.member.Clock()) == stateOverdue, Answer: r.Answer.public()}
 }

@@ -15,7 +15,7 @@ import (
 	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/core/event"
 	"xinqiao/exchange/internal/core/jobs"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy/calendar"
@@ -24,7 +24,7 @@ import (
 
 // Config is what a Desk needs. Every field is required.
 type Config struct {
-	Party   *party.Party
+	Member  *local.Member
 	Journal *event.Journal
 	// Access and Case return one of the person's own, or NotFound.
 	Access func(ctx context.Context, who citizen.Login, id string) (citizen.Access, error)
@@ -41,8 +41,8 @@ type Config struct {
 
 // A Desk implements citizen.Feedback and citizen.Satisfaction. It is safe for concurrent use.
 type Desk struct {
-	cfg   Config
-	party *party.Party
+	cfg    Config
+	member *local.Member
 
 	records    records.Timed[record]       // with the time at which it is deleted
 	index      records.Unencrypted[[]byte] // record ids, by the keys of record.indexKeys
@@ -55,8 +55,8 @@ type Desk struct {
 
 // New returns a Desk and declares its tables.
 func New(cfg Config) *Desk {
-	db := cfg.Party.DB
-	d := &Desk{cfg: cfg, party: cfg.Party,
+	db := cfg.Member.DB
+	d := &Desk{cfg: cfg, member: cfg.Member,
 		// Otherwise the accused could delete a complaint by erasing the access.
 		records: records.NewTimed[record](db, "complaint", records.UntilExpired, records.Kept),
 		index:   records.NewPlain(db, "complaintindex", records.Bytes[[]byte](), records.UntilExpired, records.Kept),
@@ -65,9 +65,9 @@ func New(cfg Config) *Desk {
 	}
 	d.deadlines = records.NewTimers("complaint-deadline", d.records, nil)
 	d.due = records.NewPlain(db, "complaintdue", records.Times(), records.UntilDone, records.Kept)
-	d.statements = jobs.NewQueue(d.due, d.party.Clock, jobs.Options[time.Time]{
+	d.statements = jobs.NewQueue(d.due, d.member.Clock, jobs.Options[time.Time]{
 		Due:     func(j jobs.Job[time.Time]) time.Time { return j.Value },
-		Shuffle: true, Quiet: party.IsTransient,
+		Shuffle: true, Quiet: local.IsTransient,
 	})
 	return d
 }
@@ -129,7 +129,7 @@ func (d *Desk) save(r record, changes ...records.Change) error {
 		changes = append(changes, d.statements.Enqueue(r.ID[:], nextNoon))
 	}
 	if r.Kind == asked && r.Answer == nil || r.Kind == Question && r.Answer != nil {
-		changes = append(changes, d.statements.Enqueue(r.ID[:], d.party.Clock()))
+		changes = append(changes, d.statements.Enqueue(r.ID[:], d.member.Clock()))
 	}
 	var drafts []event.Draft
 	if r.notifies() {
@@ -146,19 +146,19 @@ func (d *Desk) save(r record, changes ...records.Change) error {
 
 // newRecord returns a record with its id, times and person. With no working days, it has no deadline.
 func (d *Desk) newRecord(ctx context.Context, kind Kind, who citizen.Login, workingDays int) (record, error) {
-	law, err := d.party.Law(ctx)
+	law, err := d.member.Law(ctx)
 	if err != nil {
 		return record{}, err
 	}
 	days := calendar.Shipped()
-	if base, err := d.party.Baseline(ctx); err != nil {
+	if base, err := d.member.Baseline(ctx); err != nil {
 		return record{}, err
 	} else if base != nil {
 		if days, err = days.With(base.Calendar...); err != nil {
 			return record{}, err
 		}
 	}
-	now, random := d.party.Clock(), party.Nonce()
+	now, random := d.member.Clock(), local.Nonce()
 	// The id is random, because the usual ids tell the time and so point to a login.
 	r := record{ID: ledger.ID(random[:]), Kind: kind, Filed: now.UnixMilli(),
 		Expires: d.cfg.KeptUntil(law, dayOf(now).AddDate(0, 0, 1)).Unix()}
@@ -172,15 +172,15 @@ func (d *Desk) newRecord(ctx context.Context, kind Kind, who citizen.Login, work
 }
 
 func (d *Desk) personTag(who citizen.Login) (gm.Digest, error) {
-	if who.Subject.ID == "" || !d.party.Clock().Before(who.Expires) {
+	if who.Subject.ID == "" || !d.member.Clock().Before(who.Expires) {
 		return gm.Digest{}, &exchange.Error{Kind: exchange.Unauthenticated, Code: exchange.CodeCredentials,
 			Msg: "the login has expired", Hint: "log in again"}
 	}
-	return d.party.Keys.LocalTag("complaint-person", []byte(party.SubjectKey(who.Subject)))
+	return d.member.Keys.LocalTag("complaint-person", []byte(local.SubjectKey(who.Subject)))
 }
 
 func (d *Desk) aboutTag(parts ...[]byte) (gm.Digest, error) {
-	return d.party.Keys.LocalTag("complaint-about", slices.Concat(parts...))
+	return d.member.Keys.LocalTag("complaint-about", slices.Concat(parts...))
 }
 
 func dayOf(t time.Time) time.Time { return audit.Floor(t, audit.Day) }

@@ -14,7 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/event"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -51,11 +51,11 @@ func newFixture(t *testing.T) *fixture {
 	f.Store, err = store.Open(filepath.Join(t.TempDir(), "ledger.db"), store.Options{})
 	f.ok(err)
 	t.Cleanup(func() { f.ok(f.Close()) })
-	p := &party.Party{Config: party.Config{DB: records.NewDB(f, keys), Keys: keys, Engine: gm.Emmansun(),
+	p := &local.Member{Config: local.Config{DB: records.NewDB(f, keys), Keys: keys, Engine: gm.Emmansun(),
 		Clock: func() time.Time { return f.now }, Log: slog.New(slog.DiscardHandler)}}
 	journal, err := event.Open(event.Config{DB: p.DB, Engine: p.Engine, Clock: p.Clock, Log: p.Log})
 	f.ok(err)
-	f.desk = New(Config{Party: p, Journal: journal})
+	f.desk = New(Config{Member: p, Journal: journal})
 	return f
 }
 

@@ -7,7 +7,7 @@ import (
 
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/lifecycle"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -26,9 +26,9 @@ type gap struct {
 
 // reconcile stores the period from the backup's last ledger entry until now.
 func (d *Desk) reconcile(_ context.Context, restore lifecycle.Restore) ([]string, error) {
-	next := gap{To: d.party.Clock().UnixMilli()}
+	next := gap{To: d.member.Clock().UnixMilli()}
 	if restore.Entries > 0 {
-		leaf, _, err := d.party.EntryAt(restore.Entries - 1)
+		leaf, _, err := d.member.EntryAt(restore.Entries - 1)
 		if err == nil {
 			next.From = leaf.At().UnixMilli()
 		} else if !errors.Is(err, ledger.ErrArchived) && !errors.Is(err, ledger.ErrNotFound) {
@@ -54,14 +54,14 @@ func (d *Desk) addGap(next gap) error {
 // Lost returns the periods of the last year whose complaints a restore has lost, newest first.
 func (d *Desk) Lost(context.Context) (periods []citizen.LostPeriod, _ error) {
 	all, _, err := d.gaps.Get([]byte(gapsKey))
-	since := d.party.Clock().AddDate(-gapShownYears, 0, 0).UnixMilli()
+	since := d.member.Clock().AddDate(-gapShownYears, 0, 0).UnixMilli()
 	for _, g := range slices.Backward(all) {
 		if g.To < since {
 			break
 		}
-		period := citizen.LostPeriod{To: party.FromMillis(g.To)}
+		period := citizen.LostPeriod{To: local.FromMillis(g.To)}
 		if g.From != 0 {
-			period.From = party.FromMillis(g.From)
+			period.From = local.FromMillis(g.From)
 		}
 		periods = append(periods, period)
 	}

@@ -6,7 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 )
 
@@ -51,8 +51,8 @@ func (d *Desk) IsCentre(ctx context.Context) bool {
 	if n, err := d.records.Count(); err == nil && n > 0 {
 		return true
 	}
-	base, err := d.party.Baseline(ctx)
-	return err == nil && base != nil && base.Portal.Centre == d.party.Self
+	base, err := d.member.Baseline(ctx)
+	return err == nil && base != nil && base.Portal.Centre == d.member.Self
 }
 
 // List returns the open complaints and follow-ups by deadline, or the closed ones, newest first.
@@ -70,9 +70,9 @@ func (d *Desk) List(closed bool) (list []Summary, err error) {
 
 func (d *Desk) summary(r record) Summary {
 	s := Summary{ID: r.ID.String(), Kind: r.Kind, Department: r.Department, Sealed: r.Sealed != nil,
-		Filed: party.FromMillis(r.Filed), Due: r.due(), Overdue: r.state(d.party.Clock()) == stateOverdue}
+		Filed: local.FromMillis(r.Filed), Due: r.due(), Overdue: r.state(d.member.Clock()) == stateOverdue}
 	if r.Answer != nil {
-		s.Closed, s.Upheld = party.FromMillis(r.Answer.At), r.Answer.Upheld
+		s.Closed, s.Upheld = local.FromMillis(r.Answer.At), r.Answer.Upheld
 	}
 	return s
 }
@@ -93,7 +93,7 @@ func (d *Desk) View(ctx context.Context, officer, id string) (View, error) {
 	}
 	v := d.view(r)
 	v.Inquiry = &Inquiry{Askable: d.askable(r)}
-	questions, err := d.find(prefixed(askedPrefix, d.party.Engine.Sum(r.ID[:])), MaxListed)
+	questions, err := d.find(prefixed(askedPrefix, d.member.Engine.Sum(r.ID[:])), MaxListed)
 	for _, q := range questions {
 		v.Inquiry.Questions = append(v.Inquiry.Questions, d.view(q))
 	}
@@ -122,7 +122,7 @@ func (d *Desk) close(id string, a answer) error {
 	if err != nil {
 		return err
 	}
-	defer d.party.DB.Lock(lockName(r.ID[:]))()
+	defer d.member.DB.Lock(lockName(r.ID[:]))()
 	switch r, err = d.load(r.ID[:]); {
 	case err != nil:
 		return err
@@ -138,7 +138,7 @@ func (d *Desk) close(id string, a answer) error {
 	if a.Text, err = cleanText(a.Text); err != nil {
 		return err
 	}
-	a.At, a.Upheld = d.party.Clock().UnixMilli(), a.Upheld && r.Kind == Complaint
+	a.At, a.Upheld = d.member.Clock().UnixMilli(), a.Upheld && r.Kind == Complaint
 	stale := d.unindex(r)
 	r.Answer = &a
 	return d.save(r, stale...)
@@ -163,6 +163,6 @@ func (d *Desk) Notice(ctx context.Context, system, id string) (exchange.Feedback
 	if err != nil {
 		return exchange.FeedbackNotice{}, err
 	}
-	return exchange.FeedbackNotice{ID: id, Kind: string(r.Kind), State: r.state(d.party.Clock()),
+	return exchange.FeedbackNotice{ID: id, Kind: string(r.Kind), State: r.state(d.member.Clock()),
 		Subject: r.Content.Subject, Due: r.due()}, nil
 }

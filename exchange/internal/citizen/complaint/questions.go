@@ -37,7 +37,7 @@ func (d *Desk) askable(r record) []exchange.Dept {
 	if row, err := d.cfg.Row(r.Content.Entry); err == nil && r.Kind == Complaint {
 		list = append(list, row.Holder)
 	}
-	return slices.DeleteFunc(list, func(dept exchange.Dept) bool { return dept == d.party.Self })
+	return slices.DeleteFunc(list, func(dept exchange.Dept) bool { return dept == d.member.Self })
 }
 
 // Ask queues an officer's question about a complaint or follow-up. Asking the same again only sends it again.
@@ -49,7 +49,7 @@ func (d *Desk) Ask(id string, to exchange.Dept, text string) error {
 	if !slices.Contains(d.askable(about), to) {
 		return conflict("department", "it is closed, or does not concern that department", "load it again")
 	}
-	r := record{Kind: asked, Department: to, Filed: d.party.Clock().UnixMilli(), Expires: about.Expires}
+	r := record{Kind: asked, Department: to, Filed: d.member.Clock().UnixMilli(), Expires: about.Expires}
 	if r.Content.Text, err = cleanText(text); err != nil {
 		return err
 	}
@@ -60,13 +60,13 @@ func (d *Desk) Ask(id string, to exchange.Dept, text string) error {
 	if err != nil {
 		return err
 	}
-	r.ID, r.About = ledger.ID(tag[:]), d.party.Engine.Sum(about.ID[:])
+	r.ID, r.About = ledger.ID(tag[:]), d.member.Engine.Sum(about.ID[:])
 	return d.merge(r, nil)
 }
 
 // merge stores a question unless it is known, adds its first answer, and queues what the other side has to get.
 func (d *Desk) merge(next record, a *answer) error {
-	defer d.party.DB.Lock(lockName(next.ID[:]))()
+	defer d.member.DB.Lock(lockName(next.ID[:]))()
 	r, found, err := d.records.Get(next.ID[:])
 	switch {
 	case err != nil, !found && a != nil: // the question has expired, or a restore has lost it
@@ -91,10 +91,10 @@ func (d *Desk) Receive(ctx context.Context, from exchange.Dept, request []byte) 
 	if err != nil {
 		return nil, err
 	}
-	if a := (answer{At: d.party.Clock().UnixMilli(), By: m.By, Text: text}); a.By != "" {
+	if a := (answer{At: d.member.Clock().UnixMilli(), By: m.By, Text: text}); a.By != "" {
 		return nil, d.merge(record{ID: m.ID, Kind: asked, Department: from}, &a)
 	}
-	if base, err := d.party.Baseline(ctx); err != nil || base == nil || base.Portal.Centre != from {
+	if base, err := d.member.Baseline(ctx); err != nil || base == nil || base.Portal.Centre != from {
 		return nil, cmp.Or(err, errNotFound())
 	}
 	r, err := d.newRecord(ctx, Question, citizen.Login{}, questionDays)
@@ -112,7 +112,7 @@ func (d *Desk) send(ctx context.Context, r record) error {
 		m = message{ID: r.ID, Text: r.Answer.Text, By: r.Answer.By}
 	}
 	if _, err := d.cfg.Send(ctx, r.Department, OpQuestion, canon.MustMarshal(m)); err != nil {
-		return errors.Join(err, d.party.DB.Commit(d.statements.Enqueue(r.ID[:], d.party.Clock().Add(resendAfter))))
+		return errors.Join(err, d.member.DB.Commit(d.statements.Enqueue(r.ID[:], d.member.Clock().Add(resendAfter))))
 	}
-	return d.party.DB.Commit(d.statements.Done(r.ID[:]))
+	return d.member.DB.Commit(d.statements.Done(r.ID[:]))
 }

@@ -9,7 +9,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 )
 
@@ -51,7 +51,7 @@ func (d *Desk) Rate(ctx context.Context, who citizen.Login, caseID string, level
 
 // saveRating stores and counts a rating, unless its case has one.
 func (d *Desk) saveRating(r record) error {
-	defer d.party.DB.Lock("satisfaction")()
+	defer d.member.DB.Lock("satisfaction")()
 	if _, rated, err := d.index.Get(prefixed(casePrefix, r.About)); err != nil || rated {
 		return cmp.Or(err, conflict("rated", "the case has been rated", "a case has one rating"))
 	}
@@ -88,7 +88,7 @@ func (d *Desk) Rating(ctx context.Context, who citizen.Login, caseID string) (ci
 
 func (r record) rating(caseID string) citizen.Rating {
 	return citizen.Rating{Case: caseID, Level: r.Content.Level, Comment: r.Content.Text,
-		Time: party.FromMillis(r.Filed), Due: r.due(), Answer: r.Answer.public()}
+		Time: local.FromMillis(r.Filed), Due: r.due(), Answer: r.Answer.public()}
 }
 
 // monthKey starts the key of a total, which continues with the level as one byte and the department.

@@ -10,7 +10,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/event"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -135,11 +135,11 @@ func (r record) event(state string) event.Draft {
 	return event.Draft{Type: types[r.Kind][state], Ref: r.ID.String(), Audience: event.Audience{Scope: "notice"}}
 }
 
-func (r record) due() time.Time { return party.FromSeconds(r.Due) }
+func (r record) due() time.Time { return local.FromSeconds(r.Due) }
 
 func (a *answer) public() *citizen.Answer {
 	if a == nil {
 		return nil
 	}
-	return &citizen.Answer{Time: party.FromMillis(a.At), Upheld: a.Upheld, Text: a.Text}
+	return &citizen.Answer{Time: local.FromMillis(a.At), Upheld: a.Upheld, Text: a.Text}
 }

@@ -23,10 +23,10 @@ const (
 // Run records statements and reports missed deadlines, until ctx ends.
 func (d *Desk) Run(ctx context.Context) {
 	var wg sync.WaitGroup
-	log := d.party.Log
+	log := d.member.Log
 	const warning = "failed to record complaints or send questions"
 	wg.Go(func() { d.statements.Every(ctx, log, time.Second, warning, d.recordDue) })
-	jobs.EveryBy(ctx, log, d.party.Clock, time.Minute, "failed to check the deadlines of complaints", d.reportOverdue)
+	jobs.EveryBy(ctx, log, d.member.Clock, time.Minute, "failed to check the deadlines of complaints", d.reportOverdue)
 	wg.Wait()
 }
 
@@ -36,7 +36,7 @@ func (d *Desk) recordDue(ctx context.Context) error {
 		if r, err := d.load(j.Key); err == nil && r.Kind != Complaint {
 			return d.send(ctx, r)
 		}
-		defer d.party.DB.Lock(lockName(j.Key))()
+		defer d.member.DB.Lock(lockName(j.Key))()
 		r, found, err := d.records.Get(j.Key)
 		for err == nil && found && (r.Recorded == 0 || r.Recorded == 1 && r.Answer != nil) {
 			err = d.appendNext(ctx, &r)
@@ -44,7 +44,7 @@ func (d *Desk) recordDue(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		return d.party.DB.Commit(d.statements.Done(j.Key))
+		return d.member.DB.Commit(d.statements.Done(j.Key))
 	})
 }
 
@@ -61,10 +61,10 @@ func (d *Desk) appendNext(ctx context.Context, r *record) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, appendTimeout)
 	defer cancel()
-	err := d.party.Append(ctx, "complaint.Record", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id,
-		Author: d.party.Self, Origin: d.party.Clock().UnixMilli(),
+	err := d.member.Append(ctx, "complaint.Record", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id,
+		Author: d.member.Self, Origin: d.member.Clock().UnixMilli(),
 		Statement: &ledger.Statement{Type: kind, Content: canon.MustMarshal(public),
-			Commitment: gm.Commit(d.party.Engine, domainCommitment, r.Salt[:], submitted)}})
+			Commitment: gm.Commit(d.member.Engine, domainCommitment, r.Salt[:], submitted)}})
 	if err != nil {
 		return err
 	}
@@ -73,7 +73,7 @@ func (d *Desk) appendNext(ctx context.Context, r *record) error {
 	if err != nil {
 		return err
 	}
-	return d.party.DB.Commit(stored)
+	return d.member.DB.Commit(stored)
 }
 
 // reportOverdue journals an event for each missed deadline.
@@ -90,11 +90,11 @@ func (d *Desk) reportOverdue(ctx context.Context) error {
 // expire deletes the records whose retention period has ended.
 func (d *Desk) expire(ctx context.Context) error {
 	name := func(key []byte) (string, error) { return lockName(key), nil }
-	return d.records.Sweep(ctx, d.party.Clock(), name, func(key []byte) error {
+	return d.records.Sweep(ctx, d.member.Clock(), name, func(key []byte) error {
 		r, err := d.load(key)
 		if err != nil {
 			return err
 		}
-		return d.party.DB.Commit(append(d.unindex(r), d.records.Unset(key))...)
+		return d.member.DB.Commit(append(d.unindex(r), d.records.Unset(key))...)
 	})
 }

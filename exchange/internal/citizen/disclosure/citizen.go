@@ -10,7 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/policy/calendar"
 )
 
@@ -38,8 +38,8 @@ func (d *Desk) file(ctx context.Context, who citizen.Login, t topic, workdays in
 	if err := clean("text", &t.Text, citizen.MaxTopicText, true); err != nil {
 		return citizen.Topic{}, invalid(err)
 	}
-	base, err := d.party.Baseline(ctx)
-	if err != nil || base == nil || base.Portal.Centre != d.party.Self {
+	base, err := d.member.Baseline(ctx)
+	if err != nil || base == nil || base.Portal.Centre != d.member.Self {
 		return citizen.Topic{}, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.DenyUndetermined,
 			Op: "disclosure.File", Msg: "the baseline does not name this department as the service centre", Err: err}
 	}
@@ -47,11 +47,11 @@ func (d *Desk) file(ctx context.Context, who citizen.Login, t topic, workdays in
 	if err != nil {
 		return citizen.Topic{}, err
 	}
-	defer d.party.DB.Lock(topicLock("new"))()
+	defer d.member.DB.Lock(topicLock("new"))()
 	if err := d.checkQuota(ctx, who); err != nil {
 		return citizen.Topic{}, err
 	}
-	now := d.party.Clock()
+	now := d.member.Clock()
 	t.ID, t.State = newID(), citizen.TopicHeld
 	t.Filed, t.Due = now.UnixMilli(), days.After(now, workdays).End.UnixMilli()
 	return t.request().Topic, d.store(t)
@@ -70,21 +70,21 @@ func (d *Desk) checkQuota(ctx context.Context, who citizen.Login) error {
 			Msg: fmt.Sprintf("a person may have %d open requests, and %d in all", citizen.MaxOpenTopics,
 				citizen.MaxTopics), Hint: "wait for an answer", Err: citizen.Fault("quota")}
 	}
-	open, err := d.ids([]byte(byOpen), MaxOpen)
-	if err == nil && len(open) >= MaxOpen {
+	open, err := d.ids([]byte(byOpen), maxOpen)
+	if err == nil && len(open) >= maxOpen {
 		err = &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: "disclosure.File",
-			Msg:  fmt.Sprintf("%d requests are waiting at the service centre", MaxOpen),
+			Msg:  fmt.Sprintf("%d requests are waiting at the service centre", maxOpen),
 			Hint: "try again on another day", Err: citizen.Fault("backlog")}
 	}
 	return err
 }
 
 func (d *Desk) personTag(who citizen.Login) ([]byte, error) {
-	if !d.party.Clock().Before(who.Expires) {
+	if !d.member.Clock().Before(who.Expires) {
 		return nil, &exchange.Error{Kind: exchange.Unauthenticated, Code: exchange.CodeCredentials,
 			Op: "disclosure.File", Msg: "the login has expired", Hint: "log in again"}
 	}
-	tag, err := d.party.Keys.LocalTag("topic-person", []byte(party.SubjectKey(who.Subject)))
+	tag, err := d.member.Keys.LocalTag("topic-person", []byte(local.SubjectKey(who.Subject)))
 	return tag[:], err
 }
 
@@ -164,5 +164,5 @@ func (d *Desk) disclosure(item Item) (citizen.Disclosure, error) {
 		err = notFound()
 	}
 	return citizen.Disclosure{ID: item.ID, Department: item.Department, Title: t.Title, Content: t.Content,
-		Published: item.Latest().Published, Stale: item.Stale(d.party.Clock())}, err
+		Published: item.Latest().Published, Stale: item.Stale(d.member.Clock())}, err
 }

@@ -10,15 +10,15 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/lang"
 )
 
 // Limits of the service centre's list.
 const (
-	MaxOpen      = 2000 // topic requests and feedback that wait for an answer
-	RecentClosed = 100  // closed ones that the list shows
+	maxOpen      = 2000 // topic requests and feedback that wait for an answer
+	recentClosed = 100  // closed ones that the list shows
 )
 
 // The prefixes of the desk's index. Each key ends with a topic's ID.
@@ -56,10 +56,10 @@ type Request struct {
 
 func (t topic) request() Request {
 	out := citizen.Topic{ID: t.ID, About: t.About, Title: t.Title, Text: t.Text, State: t.State, Answer: t.Answer,
-		Filed: party.FromMillis(t.Filed), Due: party.FromMillis(t.Due), Article: t.Article.Citation(lang.ZH),
+		Filed: local.FromMillis(t.Filed), Due: local.FromMillis(t.Due), Article: t.Article.Citation(lang.ZH),
 		Reply: t.Reply}
 	if t.Closed != 0 {
-		out.Closed = party.FromMillis(t.Closed)
+		out.Closed = local.FromMillis(t.Closed)
 	}
 	return Request{out, t.PublicTitle, t.Article}
 }
@@ -74,15 +74,15 @@ func (t topic) closedKey() []byte {
 // concurrent use.
 type Desk struct {
 	register *Register
-	party    *party.Party
+	member   *local.Member
 	topics   records.Timed[topic] // by ID; the time is that of its deletion
 	index    records.Unencrypted[struct{}]
 }
 
 // NewDesk returns a Desk and declares its tables.
 func NewDesk(r *Register) *Desk {
-	db := r.party.DB
-	return &Desk{register: r, party: r.party,
+	db := r.member.DB
+	return &Desk{register: r, member: r.member,
 		topics: records.NewTimed[topic](db, "topic", records.UntilExpired, records.Kept),
 		index:  records.NewPlain(db, "topicindex", records.Empty(), records.UntilExpired, records.Kept)}
 }
@@ -120,43 +120,43 @@ func (d *Desk) list(prefix []byte, limit int) (list []Request, err error) {
 // store commits a topic with its index entries. A closed one is kept for a year.
 func (d *Desk) store(t topic) error {
 	const openYears = 100 // an open one is never deleted
-	expiry := party.FromMillis(t.Filed).AddDate(openYears, 0, 0)
+	expiry := local.FromMillis(t.Filed).AddDate(openYears, 0, 0)
 	open := []byte(byOpen + t.ID)
 	changes := []records.Change{d.index.Set(t.personKey(), struct{}{})}
 	if t.Closed == 0 {
 		changes = append(changes, d.index.Set(open, struct{}{}))
 	} else {
-		expiry = party.FromMillis(t.Closed).AddDate(1, 0, 0)
+		expiry = local.FromMillis(t.Closed).AddDate(1, 0, 0)
 		changes = append(changes, d.index.Unset(open), d.index.Set(t.closedKey(), struct{}{}))
 	}
 	stored, err := d.topics.Set([]byte(t.ID), expiry, t)
 	if err != nil {
 		return err
 	}
-	return d.party.DB.Commit(append(changes, stored)...)
+	return d.member.DB.Commit(append(changes, stored)...)
 }
 
 // Expire deletes the topics that were closed more than a year ago.
 func (d *Desk) Expire(ctx context.Context) error {
 	lock := func(key []byte) (string, error) { return topicLock(string(key)), nil }
-	return d.topics.Sweep(ctx, d.party.Clock(), lock, func(key []byte) error {
+	return d.topics.Sweep(ctx, d.member.Clock(), lock, func(key []byte) error {
 		t, _, err := d.topics.Get(key)
 		if err != nil {
 			return err
 		}
-		return d.party.DB.Commit(d.topics.Unset(key), d.index.Unset(t.personKey()), d.index.Unset(t.closedKey()))
+		return d.member.DB.Commit(d.topics.Unset(key), d.index.Unset(t.personKey()), d.index.Unset(t.closedKey()))
 	})
 }
 
 // Open lists what waits for an answer, the earliest deadline first.
 func (d *Desk) Open() ([]Request, error) {
-	list, err := d.list([]byte(byOpen), MaxOpen)
+	list, err := d.list([]byte(byOpen), maxOpen)
 	slices.SortStableFunc(list, func(a, b Request) int { return a.Due.Compare(b.Due) })
 	return list, err
 }
 
 // Closed lists the most recently closed requests.
-func (d *Desk) Closed() ([]Request, error) { return d.list([]byte(byClosed), RecentClosed) }
+func (d *Desk) Closed() ([]Request, error) { return d.list([]byte(byClosed), recentClosed) }
 
 func (d *Desk) load(id string) (topic, error) {
 	if !exchange.ValidID(id) {
@@ -177,7 +177,7 @@ func (d *Desk) Request(id string) (Request, error) {
 
 // change stores what fn makes of an open topic.
 func (d *Desk) change(officer, id string, fn func(*topic) error) error {
-	defer d.party.DB.Lock(topicLock(id))()
+	defer d.member.DB.Lock(topicLock(id))()
 	t, err := d.load(id)
 	if err != nil {
 		return err
@@ -189,12 +189,12 @@ func (d *Desk) change(officer, id string, fn func(*topic) error) error {
 		return err
 	}
 	if t.State != citizen.TopicAccepted {
-		t.Closed = d.party.Clock().UnixMilli()
+		t.Closed = d.member.Clock().UnixMilli()
 	}
 	if err := d.store(t); err != nil {
 		return err
 	}
-	d.party.Log.Info("topic request handled", "id", id, "state", string(t.State), "officer", officer)
+	d.member.Log.Info("topic request handled", "id", id, "state", string(t.State), "officer", officer)
 	return nil
 }
 
@@ -204,7 +204,7 @@ func (d *Desk) Accept(officer, id, title string) error {
 		if t.About != "" || t.State != citizen.TopicHeld {
 			return Refusal{Cause: Changed}
 		}
-		err := d.register.scanner.cleanPublic("title", &title, MaxField)
+		err := d.register.scanner.cleanPublic("title", &title, maxField)
 		t.State, t.PublicID, t.PublicTitle = citizen.TopicAccepted, newID(), title
 		return err
 	})
@@ -217,7 +217,7 @@ func (d *Desk) Answer(ctx context.Context, officer, id, itemID string) error {
 			return Refusal{Cause: Changed}
 		}
 		item, _ := d.register.lookUp(itemID)
-		if item.ID == "" || item.Topic || !item.Live() || item.Stale(d.party.Clock()) {
+		if item.ID == "" || item.Topic || !item.Live() || item.Stale(d.member.Clock()) {
 			return Refusal{Field: "answer", Cause: NoSuchValue}
 		}
 		t.State, t.Answer = citizen.TopicAnswered, itemID
@@ -274,8 +274,8 @@ func (d *Desk) publishOutcome(ctx context.Context, t *topic) error {
 
 // IsCentre reports whether the baseline names this department as the service centre.
 func (d *Desk) IsCentre(ctx context.Context) (bool, error) {
-	base, err := d.party.Baseline(ctx)
-	return base != nil && base.Portal.Centre == d.party.Self, err
+	base, err := d.member.Baseline(ctx)
+	return base != nil && base.Portal.Centre == d.member.Self, err
 }
 
 // Overdue reports whether an open request has passed its deadline.

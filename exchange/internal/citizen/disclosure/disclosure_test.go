@@ -37,12 +37,12 @@ func TestScanNamesTheCause(t *testing.T) {
 func TestFieldsAreChecked(t *testing.T) {
 	now, s := time.Date(2027, 3, 1, 23, 59, 0, 0, exchange.Zone()), NewScanner()
 	for want, edit := range map[Refusal]func(*Fields){
-		{}:                                func(f *Fields) { f.Content = strings.Repeat("公\r\n", MaxContent/2) },
+		{}:                                func(f *Fields) { f.Content = strings.Repeat("公\r\n", maxContent/2) },
 		{"title", Empty, 0}:               func(f *Fields) { f.Title = "\u3000" },
 		{"title", Unprintable, 0}:         func(f *Fields) { f.Title = "a\nb" },
 		{"form", Unprintable, 0}:          func(f *Fields) { f.Form = "a\xff" },
 		{"content", Unprintable, 0}:       func(f *Fields) { f.Content = "a\u202eb" },
-		{"content", TooLong, MaxContent}:  func(f *Fields) { f.Content = strings.Repeat("公", MaxContent+1) },
+		{"content", TooLong, maxContent}:  func(f *Fields) { f.Content = strings.Repeat("公", maxContent+1) },
 		{"audience", HasCitizenNumber, 0}: func(f *Fields) { f.Audience = "11010519491231002X" },
 		{"feedback", HasMobileNumber, 0}:  func(f *Fields) { f.Feedback = "13800138000" },
 		{"until", BadDate, 0}:             func(f *Fields) { f.Until = "2027-02-28" },
@@ -69,10 +69,10 @@ func TestOnlyTheOwnerChangesAnItem(t *testing.T) {
 		{"renshe", typeItem, 3, false}, {"renshe", typeTakedown, 0, false},
 	} {
 		content := canon.MustMarshal(statement{ID: id, Version: step.version, Until: "2027-03-01"})
-		told := ledger.Told{Index: uint64(i), Leaf: ledger.Leaf{Time: 1, Result: ledger.Committed},
+		verified := ledger.VerifiedLeaf{Index: uint64(i), Leaf: ledger.Leaf{Time: 1, Result: ledger.Committed},
 			Entry: ledger.Entry{Author: step.author,
 				Statement: &ledger.Statement{Type: step.kind, Commitment: gm.Digest{1}, Content: content}}}
-		if index.Apply(told) != step.applies {
+		if index.Apply(verified) != step.applies {
 			t.Errorf("step %d, %+v: the opposite happened", i, step)
 		}
 		item, end := index[id.String()], time.Date(2027, 3, 2, 0, 0, 0, 0, exchange.Zone())

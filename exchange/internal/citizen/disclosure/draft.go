@@ -10,8 +10,8 @@ import (
 	"xinqiao/exchange"
 )
 
-// MaxDrafts bounds a department's drafts.
-const MaxDrafts = 200
+// maxDrafts bounds a department's drafts.
+const maxDrafts = 200
 
 // A Draft is the next version of an item. It is deleted when it is published or discarded.
 type Draft struct {
@@ -70,7 +70,7 @@ func (r *Register) Drafts() (list []Draft, err error) {
 // Save stores a draft for review and returns its ID. An empty id begins a new item. revision is that of the draft
 // that was edited, or empty if the item had none.
 func (r *Register) Save(officer, id, revision string, f Fields) (string, error) {
-	if err := f.clean(r.scanner, r.party.Clock()); err != nil {
+	if err := f.clean(r.scanner, r.member.Clock()); err != nil {
 		return "", err
 	}
 	unlock, err := r.beginWrite()
@@ -88,18 +88,18 @@ func (r *Register) Save(officer, id, revision string, f Fields) (string, error) 
 		return "", Refusal{Cause: Changed}
 	case id == "":
 		id = newID()
-	case old.ID == "" && (item.Department != r.party.Self || item.Topic || !item.Live()):
+	case old.ID == "" && (item.Department != r.member.Self || item.Topic || !item.Live()):
 		return "", notFound()
 	}
 	if old.ID == "" {
 		if all, err := r.Drafts(); err != nil {
 			return "", err
-		} else if len(all) >= MaxDrafts {
-			return "", Refusal{Cause: Full, Limit: MaxDrafts}
+		} else if len(all) >= maxDrafts {
+			return "", Refusal{Cause: Full, Limit: maxDrafts}
 		}
 	}
 	return id, r.drafts.Put([]byte(id), Draft{ID: id, Version: len(item.Versions) + 1, Revision: newID(), Fields: f,
-		Author: officer, Saved: r.party.Clock().Unix()})
+		Author: officer, Saved: r.member.Clock().Unix()})
 }
 
 // withDraft calls fn with a draft that still has the given revision, while nothing else is written.
@@ -125,17 +125,17 @@ func (r *Register) Approve(ctx context.Context, officer, id, revision, opinion s
 		if d.Author == officer {
 			return Refusal{Cause: OwnDraft}
 		}
-		if err := r.scanner.cleanPublic("review", &opinion, MaxField); err != nil {
+		if err := r.scanner.cleanPublic("review", &opinion, maxField); err != nil {
 			return err
 		}
-		if err := d.Fields.clean(r.scanner, r.party.Clock()); err != nil { // its period may have ended since
+		if err := d.Fields.clean(r.scanner, r.member.Clock()); err != nil { // its period may have ended since
 			return err
 		}
 		text := Text{ID: id, Version: d.Version, Fields: d.Fields, Review: opinion}
 		if err := r.publish(ctx, typeItem, text); err != nil {
 			return err
 		}
-		r.party.Log.Info("register item published", "id", id, "version", d.Version, "author", d.Author,
+		r.member.Log.Info("register item published", "id", id, "version", d.Version, "author", d.Author,
 			"reviewer", officer)
 		return r.drafts.Delete([]byte(id))
 	})
@@ -144,7 +144,7 @@ func (r *Register) Approve(ctx context.Context, officer, id, revision, opinion s
 // Return sends a draft back to its author.
 func (r *Register) Return(id, revision, opinion string) error {
 	return r.withDraft(id, revision, func(d Draft) error {
-		if err := clean("review", &opinion, MaxField, false); err != nil {
+		if err := clean("review", &opinion, maxField, false); err != nil {
 			return err
 		}
 		d.Returned, d.Revision = opinion, newID()

@@ -64,7 +64,7 @@ type Index map[string]Item
 
 // Apply adds an entry, and reports whether that changed the index. Only the department that published an item's first
 // version can add the next or take it down, so applying an entry twice changes nothing.
-func (x Index) Apply(t ledger.Told) bool {
+func (x Index) Apply(t ledger.VerifiedLeaf) bool {
 	var s statement
 	if !IsStatement(t.Entry) || t.Leaf.Result != ledger.Committed ||
 		canon.Unmarshal(t.Entry.Statement.Content, &s) != nil {

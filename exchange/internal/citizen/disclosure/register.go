@@ -16,7 +16,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/jobs"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -32,7 +32,7 @@ var ErrNoText = errors.New("the published text is not available")
 
 // Config connects the register to its node. Every field is required.
 type Config struct {
-	Party   *party.Party
+	Member  *local.Member
 	Network citizen.Network
 	Members func() []exchange.Dept
 	// Ready fails while the node may lack a recent publication or takedown.
@@ -42,7 +42,7 @@ type Config struct {
 // A Register publishes this department's items and keeps a copy of every member's. It is safe for concurrent use.
 type Register struct {
 	cfg     Config
-	party   *party.Party
+	member  *local.Member
 	scanner *Scanner
 	texts   records.Table[[]byte] // by textKey
 	drafts  records.Table[Draft]  // by item ID
@@ -56,8 +56,8 @@ type Register struct {
 
 // New returns a Register, declares its tables and registers its operation with the network.
 func New(cfg Config) *Register {
-	db := cfg.Party.DB
-	r := &Register{cfg: cfg, party: cfg.Party, scanner: NewScanner(), index: Index{}, changed: make(chan struct{}),
+	db := cfg.Member.DB
+	r := &Register{cfg: cfg, member: cfg.Member, scanner: NewScanner(), index: Index{}, changed: make(chan struct{}),
 		texts:  records.NewTable[[]byte](db, "disclosure", records.UntilDone, records.Kept),
 		drafts: records.NewTable[Draft](db, "draft", records.UntilDone, records.Kept)}
 	cfg.Network.HandleMember(opFetch, r.serveText)
@@ -65,7 +65,7 @@ func New(cfg Config) *Register {
 }
 
 // Note is the ledger subscriber. It needs the entries of IsStatement again after every start.
-func (r *Register) Note(t ledger.Told) {
+func (r *Register) Note(t ledger.VerifiedLeaf) {
 	if !IsStatement(t.Entry) {
 		return
 	}
@@ -163,7 +163,7 @@ func (r *Register) fetch(ctx context.Context, item Item, v Version) ([]byte, err
 	}
 	failure := ErrNoText
 	for _, dept := range members {
-		if dept == r.party.Self {
+		if dept == r.member.Self {
 			continue
 		}
 		raw, err := r.cfg.Network.Send(ctx, dept, opFetch, textKey(item.ID, v.Hash))
@@ -172,7 +172,7 @@ func (r *Register) fetch(ctx context.Context, item Item, v Version) ([]byte, err
 				Msg:  fmt.Sprintf("cannot fetch version %d of the register item %s from %s", v.Number, item.ID, dept),
 				Hint: "retry when that department's node is running", Err: err}
 		}
-		if err != nil || r.party.Engine.Sum(raw) != v.Hash {
+		if err != nil || r.member.Engine.Sum(raw) != v.Hash {
 			continue
 		}
 		if _, err := ParseText(raw); err != nil {
@@ -199,7 +199,7 @@ func (r *Register) serveText(_ context.Context, _ exchange.Dept, key []byte) ([]
 
 // publish stores the next version of an item and records its hash. The caller holds r.writing.
 func (r *Register) publish(ctx context.Context, kind string, t Text) error {
-	t.Department, t.Salt = r.party.Self, rand.Text()
+	t.Department, t.Salt = r.member.Self, rand.Text()
 	var raw bytes.Buffer
 	encoder := json.NewEncoder(&raw)
 	encoder.SetEscapeHTML(false)
@@ -207,7 +207,7 @@ func (r *Register) publish(ctx context.Context, kind string, t Text) error {
 	if err := encoder.Encode(t); err != nil {
 		return err
 	}
-	hash := r.party.Engine.Sum(raw.Bytes())
+	hash := r.member.Engine.Sum(raw.Bytes())
 	if err := r.texts.Put(textKey(t.ID, hash), raw.Bytes()); err != nil {
 		return err
 	}
@@ -230,8 +230,8 @@ func (r *Register) record(ctx context.Context, kind string, t Text, hash gm.Dige
 	}
 	id := ledger.NewID()
 	content := canon.MustMarshal(statement{ID: itemID, Version: t.Version, Until: t.Until})
-	err = r.party.Append(ctx, op, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id,
-		Author: r.party.Self, Origin: r.party.Clock().UnixMilli(),
+	err = r.member.Append(ctx, op, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id,
+		Author: r.member.Self, Origin: r.member.Clock().UnixMilli(),
 		Statement: &ledger.Statement{Type: kind, Commitment: hash, Content: content}})
 	for err == nil {
 		item, changed := r.lookUp(t.ID)
@@ -241,7 +241,7 @@ func (r *Register) record(ctx context.Context, kind string, t Text, hash gm.Dige
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			err = party.LedgerError(op, ctx.Err())
+			err = local.LedgerError(op, ctx.Err())
 		}
 	}
 	return Item{}, err
@@ -264,7 +264,7 @@ func (r *Register) TakeDown(ctx context.Context, officer, id string) error {
 	}
 	defer unlock()
 	item, _ := r.lookUp(id)
-	if item.Department != r.party.Self {
+	if item.Department != r.member.Self {
 		return notFound()
 	}
 	if item.Live() {
@@ -272,7 +272,7 @@ func (r *Register) TakeDown(ctx context.Context, officer, id string) error {
 		if err != nil {
 			return err
 		}
-		r.party.Log.Info("register item taken down", "id", id, "officer", officer)
+		r.member.Log.Info("register item taken down", "id", id, "officer", officer)
 	}
 	return errors.Join(r.drafts.Delete([]byte(id)), r.deleteTakenDown())
 }
@@ -289,7 +289,7 @@ func (r *Register) deleteTakenDown() error {
 	if err != nil || len(changes) == 0 {
 		return err
 	}
-	return r.party.DB.Commit(changes...)
+	return r.member.DB.Commit(changes...)
 }
 
 // Run copies new texts and deletes those that were taken down, until ctx ends.
@@ -298,7 +298,7 @@ func (r *Register) Run(ctx context.Context) {
 		_, changed := r.lookUp("")
 		var retry <-chan time.Time
 		if err := r.replicate(ctx); err != nil {
-			r.party.Log.Debug("failed to update the copies of the disclosure register", "err", err)
+			r.member.Log.Debug("failed to update the copies of the disclosure register", "err", err)
 			retry = jobs.Tick(copyEvery)
 		}
 		select {

@@ -13,7 +13,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -55,9 +55,9 @@ func newMember(t *testing.T) *member {
 	}
 	t.Cleanup(func() { _ = db.Close() })
 	m := &member{Store: db, now: time.Date(2027, 3, 1, 0, 0, 0, 0, time.UTC)}
-	p := &party.Party{Config: party.Config{Self: "renshe", Engine: gm.Emmansun(), DB: records.NewDB(m, keys),
+	p := &local.Member{Config: local.Config{Self: "renshe", Engine: gm.Emmansun(), DB: records.NewDB(m, keys),
 		Keys: keys, Clock: func() time.Time { return m.now }, Log: slog.New(slog.DiscardHandler)}}
-	m.register = New(Config{Party: p, Network: m, Ready: func() error { return nil },
+	m.register = New(Config{Member: p, Network: m, Ready: func() error { return nil },
 		Members: func() []exchange.Dept { return []exchange.Dept{"gongan", "renshe", "zhujian"} }})
 	return m
 }
@@ -66,7 +66,7 @@ func TestCopiesAreCheckedAndTakenDown(t *testing.T) {
 	const text, forged = `{"title": "true"}`, `{"title": "forged"}`
 	m, id := newMember(t), ledger.ID{1}
 	note := func(kind string, version int) {
-		m.register.Note(ledger.Told{Leaf: ledger.Leaf{Time: 1, Result: ledger.Committed},
+		m.register.Note(ledger.VerifiedLeaf{Leaf: ledger.Leaf{Time: 1, Result: ledger.Committed},
 			Entry: ledger.Entry{Author: "zhujian", Statement: &ledger.Statement{Type: kind,
 				Commitment: gm.Emmansun().Sum([]byte(text)),
 				Content:    canon.MustMarshal(statement{ID: id, Version: version})}}})

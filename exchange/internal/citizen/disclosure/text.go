@@ -17,8 +17,8 @@ import (
 
 // Limits of a register item, in characters.
 const (
-	MaxContent = 5000
-	MaxField   = 200 // every other field
+	maxContent = 5000
+	maxField   = 200 // every other field
 )
 
 // maxText bounds an encoded Text, in bytes.
@@ -171,9 +171,9 @@ func (s *Scanner) cleanPublic(field string, text *string, limit int) error {
 }
 
 func (f *Fields) clean(s *Scanner, now time.Time) error {
-	for _, err := range []error{s.cleanPublic("title", &f.Title, MaxField),
-		s.cleanPublic("audience", &f.Audience, MaxField), s.cleanPublic("form", &f.Form, MaxField),
-		s.cleanPublic("content", &f.Content, MaxContent), s.cleanPublic("feedback", &f.Feedback, MaxField)} {
+	for _, err := range []error{s.cleanPublic("title", &f.Title, maxField),
+		s.cleanPublic("audience", &f.Audience, maxField), s.cleanPublic("form", &f.Form, maxField),
+		s.cleanPublic("content", &f.Content, maxContent), s.cleanPublic("feedback", &f.Feedback, maxField)} {
 		if err != nil {
 			return err
 		}

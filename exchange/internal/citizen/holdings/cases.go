@@ -29,8 +29,8 @@ func (s *Service) Cases(ctx context.Context, who citizen.Login) (citizen.CaseLis
 // Case requests the person's list from the lead that the id names, so the lead does not learn which case is meant.
 func (s *Service) Case(ctx context.Context, who citizen.Login, id string) (citizen.Case, error) {
 	name, local, _ := strings.Cut(id, caseSeparator)
-	member, err := s.cfg.Party.Fact(ctx, ledger.FactMember, name)
-	if err != nil || !member.In(s.cfg.Party.Clock()) {
+	member, err := s.cfg.Member.Fact(ctx, ledger.FactMember, name)
+	if err != nil || !member.In(s.cfg.Member.Clock()) {
 		return citizen.Case{}, cmp.Or(err, notFound("case"))
 	}
 	lead := exchange.Dept(name)

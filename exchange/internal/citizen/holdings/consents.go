@@ -9,7 +9,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/glossary"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -17,7 +17,7 @@ import (
 
 // Consents merges the lists of grantees and providers.
 func (s *Service) Consents(ctx context.Context, who citizen.Login) (citizen.ConsentList, error) {
-	g, err := glossary.Read(ctx, s.cfg.Party)
+	g, err := glossary.Read(ctx, s.cfg.Member)
 	if err != nil {
 		return citizen.ConsentList{}, err
 	}
@@ -49,14 +49,14 @@ func describe(c citizen.Consent, g glossary.Glossary) citizen.Consent {
 
 // Withdraw asks the grantee and, if that fails, the provider. Each first checks that the consent is the person's.
 func (s *Service) Withdraw(ctx context.Context, who citizen.Login, id string) (citizen.Consent, error) {
-	if err := s.cfg.Party.CatchUp(ctx); err != nil {
+	if err := s.cfg.Member.CatchUp(ctx); err != nil {
 		return citizen.Consent{}, err
 	}
-	g, err := glossary.Read(ctx, s.cfg.Party)
+	g, err := glossary.Read(ctx, s.cfg.Member)
 	if err != nil {
 		return citizen.Consent{}, err
 	}
-	f, err := s.cfg.Party.Fact(ctx, ledger.FactAuthority, id)
+	f, err := s.cfg.Member.Fact(ctx, ledger.FactAuthority, id)
 	if err != nil || f == nil {
 		return citizen.Consent{}, cmp.Or(err, notFound("consent"))
 	}
@@ -82,7 +82,7 @@ func (s *Service) ownRecords(ctx context.Context, who exchange.Subject) ([]autho
 	if err != nil {
 		return nil, err
 	}
-	p := s.cfg.Party
+	p := s.cfg.Member
 	rows, err := s.cfg.About(ctx, who.Key(), ledger.KindAccess, p.Ledger.Size(), citizen.MaxRecords)
 	if err != nil {
 		return nil, err
@@ -141,7 +141,7 @@ func (s *Service) withdrawOwn(ctx context.Context, who citizen.Login, id string)
 // notice is deferred.
 func consentOf(who citizen.Login, r authority.Record, info exchange.AuthorityInfo) citizen.Consent {
 	c := citizen.Consent{ID: info.ID, State: citizen.ConsentActive, Provider: info.Provider, Grantee: info.Grantee,
-		Matter: r.Matter, Case: r.Case, From: party.FromSeconds(r.NotBefore), Until: party.FromSeconds(r.NotAfter)}
+		Matter: r.Matter, Case: r.Case, From: local.FromSeconds(r.NotBefore), Until: local.FromSeconds(r.NotAfter)}
 	if who.Represented() {
 		c.Case = citizen.Withheld
 	}

@@ -13,7 +13,7 @@ import (
 
 // Deposits lists the person's deposits at their keepers.
 func (s *Service) Deposits(ctx context.Context, who citizen.Login) (citizen.DepositList, error) {
-	g, err := glossary.Read(ctx, s.cfg.Party)
+	g, err := glossary.Read(ctx, s.cfg.Member)
 	if err != nil {
 		return citizen.DepositList{}, err
 	}

@@ -10,7 +10,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/casework"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/exchange/internal/supply/deposit"
 	"xinqiao/ledger"
@@ -27,7 +27,7 @@ const (
 
 // Config is what a Service needs. Every field is required.
 type Config struct {
-	Party    *party.Party
+	Member   *local.Member
 	Network  citizen.Network
 	Consents *consent.Manager
 	Cases    *casework.Service

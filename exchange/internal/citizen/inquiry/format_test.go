@@ -7,7 +7,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/privacy/ownrequest"
 	"xinqiao/ledger"
 )
@@ -18,7 +18,7 @@ func TestFormat(t *testing.T) {
 	golden.Whole(t, "message", message{To: "gongan", Nonce: gm.Digest{2}, Op: "accesses", Proof: []byte{3},
 		Body: []byte{4}})
 	golden.Value(t, "proof", proof{Challenge: c, Method: citizen.AtCounter, IDToken: "a.b.c", Chain: []byte{5},
-		Signature: gm.Signature{6}, Subject: subject, Officers: []grounds.OperatorProof{{Operator: "op-0417"}}})
+		Signature: gm.Signature{6}, Subject: subject, Officers: []decision.OperatorProof{{Operator: "op-0417"}}})
 	const want = "SM-1\x00xinqiao/citizen-login/v1\x00ledger: city.gov.example/ledger\ncentre: renshe\n" +
 		"expires: 2026-11-23T09:30:00Z\nrandom: 0100000000000000000000000000000000000000000000000000000000000000\n" +
 		"subject: 990101199001010011\n"

@@ -11,7 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/priority"
 	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/exchange/internal/core/webui"
@@ -31,7 +31,7 @@ const (
 
 // Config is what a Service needs. Every field is required.
 type Config struct {
-	Party   *party.Party
+	Member  *local.Member
 	Members func() []exchange.Dept // the active ones
 	Post    func(ctx context.Context, to exchange.Dept, message []byte) ([]byte, error)
 	// Revoked fails if a person's certificate chain is revoked, or if no current revocation list covers it.
@@ -55,7 +55,7 @@ type Service struct {
 	Visits *Visits
 
 	cfg      Config
-	party    *party.Party
+	member   *local.Member
 	handlers map[string]citizen.Handler
 	members  map[string]citizen.MemberHandler
 	running  chan struct{}
@@ -66,22 +66,22 @@ type Service struct {
 	admitted     expiring[struct{}] // the proofs whose inquiry is recorded
 	prepared     expiring[proof]    // by the hash of their code
 	issuers      issuers
-	counter      party.DailyQuota // by officer
+	counter      local.DailyQuota // by officer
 }
 
 // New returns a Service without operations.
 func New(cfg Config) *Service {
-	return &Service{cfg: cfg, party: cfg.Party, handlers: map[string]citizen.Handler{},
+	return &Service{cfg: cfg, member: cfg.Member, handlers: map[string]citizen.Handler{},
 		members: map[string]citizen.MemberHandler{}, running: make(chan struct{}, maxRunning),
 		challengeKey: []byte(rand.Text()),
-		issuers:      issuers{clock: cfg.Party.Clock, engine: cfg.Party.Engine, transport: cfg.Transport},
-		counter:      party.DailyQuota{Limit: counterQuota},
+		issuers:      issuers{clock: cfg.Member.Clock, engine: cfg.Member.Engine, transport: cfg.Transport},
+		counter:      local.DailyQuota{Limit: counterQuota},
 		Visits:       &Visits{record: cfg.Record, byClerk: map[exchange.Operator]*visit{}}}
 }
 
 // Settings implements citizen.Logins.
 func (s *Service) Settings(ctx context.Context) (policy.Portal, error) {
-	base, err := s.baselineOf(ctx, s.party.Self)
+	base, err := s.baselineOf(ctx, s.member.Self)
 	if err != nil {
 		return policy.Portal{}, err
 	}
@@ -90,9 +90,9 @@ func (s *Service) Settings(ctx context.Context) (policy.Portal, error) {
 
 // baselineOf returns the baseline if it names centre as the service centre.
 func (s *Service) baselineOf(ctx context.Context, centre exchange.Dept) (*policy.Baseline, error) {
-	base, err := s.party.Baseline(ctx)
+	base, err := s.member.Baseline(ctx)
 	if err != nil {
-		return nil, party.LedgerError("inquiry.Settings", err)
+		return nil, local.LedgerError("inquiry.Settings", err)
 	}
 	if base == nil || base.Portal.Centre != centre {
 		return nil, &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope, Op: "inquiry.Settings",

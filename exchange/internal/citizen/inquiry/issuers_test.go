@@ -13,7 +13,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/policy"
 )
 
@@ -36,9 +36,9 @@ func TestIDTokens(t *testing.T) {
 		published.Store(&public)
 		return private
 	}
-	now, self := time.Now(), &party.Party{}
+	now, self := time.Now(), &local.Member{}
 	self.Engine, self.Clock = gm.Emmansun(), func() time.Time { return now }
-	s := New(Config{Party: self, Transport: server.Client().Transport})
+	s := New(Config{Member: self, Transport: server.Client().Transport})
 	portal := policy.Portal{Issuers: []policy.Issuer{{URL: server.URL, ClientID: "portal", Claim: "no"}}}
 	// The issuer's clock is slow, and the person authenticated age ago, both in seconds.
 	authTime := "auth_time"
@@ -50,7 +50,7 @@ func TestIDTokens(t *testing.T) {
 		return proof{Challenge: c, IDToken: text + "." + encode(ed25519.Sign(key, []byte(text))), prompted: true}
 	}
 	login := func(key ed25519.PrivateKey, slow, age int64) proof {
-		return answer(challenge{Random: party.Nonce(), Expires: now.Add(loginLife).Unix()}, key, slow, age)
+		return answer(challenge{Random: local.Nonce(), Expires: now.Add(loginLife).Unix()}, key, slow, age)
 	}
 	want := func(p proof, cause string) {
 		t.Helper()
@@ -62,7 +62,7 @@ func TestIDTokens(t *testing.T) {
 	}
 	old := rotate()
 	want(login(old, 0, 0), "")
-	_, _, err := New(Config{Party: self}).verifyToken(t.Context(), portal, login(old, 0, 0))
+	_, _, err := New(Config{Member: self}).verifyToken(t.Context(), portal, login(old, 0, 0))
 	if !exchange.Is(err, exchange.Unavailable) || !strings.Contains(err.Error(), "unknown authority") {
 		t.Errorf("without the issuer's CA: %v", err)
 	}
@@ -79,7 +79,7 @@ func TestIDTokens(t *testing.T) {
 
 	// A holder checks auth_time for a record, however far the centre has backdated the challenge.
 	record := func(centre exchange.Dept, backdated time.Duration, age int64) proof {
-		p := answer(challenge{Centre: centre, Random: party.Nonce(), Records: "record: 1\n",
+		p := answer(challenge{Centre: centre, Random: local.Nonce(), Records: "record: 1\n",
 			Expires: now.Add(recordsLife - backdated).Unix()}, key, 0, age)
 		p.prompted = false
 		return p

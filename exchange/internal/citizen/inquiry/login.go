@@ -14,7 +14,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 )
 
 const domainLogin = "xinqiao/citizen-login/v1"
@@ -71,15 +71,15 @@ func (s *Service) newChallenge(ctx context.Context, records string) (citizen.Cha
 	if _, err := s.Settings(ctx); err != nil {
 		return citizen.Challenge{}, err
 	}
-	c := challenge{Origin: s.party.Ledger.Origin(), Centre: s.party.Self, Random: party.Nonce(), Records: records}
-	c.Expires = s.party.Clock().Add(c.life()).Unix()
+	c := challenge{Origin: s.member.Ledger.Origin(), Centre: s.member.Self, Random: local.Nonce(), Records: records}
+	c.Expires = s.member.Clock().Add(c.life()).Unix()
 	raw := canon.MustMarshal(c)
 	return citizen.Challenge{Token: base64.RawURLEncoding.EncodeToString(append(s.mac(raw), raw...)),
-		Nonce: c.nonce(s.party.Engine), Expires: c.expires()}, nil
+		Nonce: c.nonce(s.member.Engine), Expires: c.expires()}, nil
 }
 
 func (s *Service) mac(raw []byte) []byte {
-	h := hmac.New(s.party.Engine.NewHash, s.challengeKey)
+	h := hmac.New(s.member.Engine.NewHash, s.challengeKey)
 	h.Write(raw)
 	return h.Sum(nil)
 }
@@ -94,7 +94,7 @@ func (s *Service) parseToken(token string) (c challenge, err error) {
 	if err := canon.Unmarshal(raw[size:], &c); err != nil {
 		return c, err
 	}
-	if !s.party.Clock().Before(c.expires()) {
+	if !s.member.Clock().Before(c.expires()) {
 		return c, refusedAt("", "fault.challenge", "it has expired", nil)
 	}
 	return c, nil
@@ -115,11 +115,11 @@ func (s *Service) Login(ctx context.Context, c citizen.Credentials) (citizen.Log
 	if err != nil {
 		return citizen.Login{}, err
 	}
-	who, err := s.verify(ctx, s.party.Self, p)
+	who, err := s.verify(ctx, s.member.Self, p)
 	if err != nil {
 		return citizen.Login{}, err
 	}
-	fresh, err := s.used.add(p.Challenge.Random, struct{}{}, p.Challenge.expires(), s.party.Clock())
+	fresh, err := s.used.add(p.Challenge.Random, struct{}{}, p.Challenge.expires(), s.member.Clock())
 	if err != nil {
 		return citizen.Login{}, err
 	}
@@ -139,19 +139,19 @@ func (s *Service) Login(ctx context.Context, c citizen.Credentials) (citizen.Log
 func (s *Service) Prepare(ctx context.Context, c citizen.Credentials) (string, error) {
 	p, err := s.newProof(c)
 	if err == nil {
-		_, err = s.verify(ctx, s.party.Self, p)
+		_, err = s.verify(ctx, s.member.Self, p)
 	}
 	if err != nil {
 		return "", err
 	}
 	s.Visits.begin(p)
 	code := rand.Text()
-	_, err = s.prepared.add(s.party.Engine.Sum([]byte(code)), p, p.Challenge.expires(), s.party.Clock())
+	_, err = s.prepared.add(s.member.Engine.Sum([]byte(code)), p, p.Challenge.expires(), s.member.Clock())
 	return code, err
 }
 
 func (s *Service) newProof(c citizen.Credentials) (p proof, err error) {
-	if prepared, ok := s.prepared.get(s.party.Engine.Sum([]byte(c.Code))); ok {
+	if prepared, ok := s.prepared.get(s.member.Engine.Sum([]byte(c.Code))); ok {
 		return prepared, nil
 	}
 	if p.Challenge, err = s.parseToken(c.Challenge); err != nil {
@@ -168,7 +168,7 @@ func (s *Service) newProof(c citizen.Credentials) (p proof, err error) {
 	case citizen.AtCounter:
 		p.Subject = c.Subject
 		for _, o := range c.Officers {
-			officer := s.party.OperatorProof(o.Operator, false)
+			officer := s.member.OperatorProof(o.Operator, false)
 			if officer.Signature, err = gm.ParseSignature(o.Signature); err != nil {
 				return p, refusedAt("signature1", "fault.officer_signatures",
 					"an officer's signature cannot be read", err)

@@ -12,7 +12,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 )
 
 const (
@@ -57,11 +57,11 @@ func (s *Service) CallAll(ctx context.Context, who citizen.Login, op string, req
 	wg.Wait()
 	for _, r := range replies {
 		invalid := exchange.Is(r.Err, exchange.Unauthenticated) || r.Err != nil && who.Represented()
-		if r.Department == s.party.Self && invalid {
+		if r.Department == s.member.Self && invalid {
 			return nil, r.Err
 		}
 		if r.Err != nil {
-			s.party.Log.Debug("an inquiry failed", "member", string(r.Department), "op", op, "err", r.Err)
+			s.member.Log.Debug("an inquiry failed", "member", string(r.Department), "op", op, "err", r.Err)
 		}
 	}
 	return replies, nil
@@ -70,11 +70,11 @@ func (s *Service) CallAll(ctx context.Context, who citizen.Login, op string, req
 // recordFirst records a new login here before the other members hear of it, so that they can share this node's entry.
 // If it fails, they write their own, and the call to this node reports the cause.
 func (s *Service) recordFirst(ctx context.Context, who citizen.Login) {
-	if _, known := s.admitted.get(s.party.Engine.Sum(who.Proof)); known {
+	if _, known := s.admitted.get(s.member.Engine.Sum(who.Proof)); known {
 		return
 	}
-	if _, err := s.admit(ctx, s.party.Self, who.Proof); err != nil {
-		s.party.Log.Debug("failed to record an inquiry for all members", "err", err)
+	if _, err := s.admit(ctx, s.member.Self, who.Proof); err != nil {
+		s.member.Log.Debug("failed to record an inquiry for all members", "err", err)
 	}
 }
 
@@ -84,8 +84,8 @@ func (s *Service) Call(
 ) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	m := message{To: dept, Nonce: party.Nonce(), Op: op, Proof: who.Proof, Body: request}
-	if dept == s.party.Self {
+	m := message{To: dept, Nonce: local.Nonce(), Op: op, Proof: who.Proof, Body: request}
+	if dept == s.member.Self {
 		return s.dispatch(ctx, dept, m)
 	}
 	sealed, err := s.seal(ctx, domainRequest, m)
@@ -127,7 +127,7 @@ func (s *Service) dispatch(ctx context.Context, from exchange.Dept, m message) (
 		return nil, &exchange.Error{Kind: exchange.Unsupported, Code: exchange.CodeMethod, Op: "inquiry.Serve",
 			Msg: "this node does not know the operation"}
 	}
-	if from != s.party.Self && m.Op != citizen.OpWithdraw {
+	if from != s.member.Self && m.Op != citizen.OpWithdraw {
 		done, err := s.cfg.Queue.Admit(ctx)
 		if err != nil {
 			return nil, busy("too many inquiries are waiting")
@@ -160,36 +160,36 @@ func sealContext(domain string, from, to exchange.Dept) []byte {
 
 func (s *Service) seal(ctx context.Context, domain string, m message) ([]byte, error) {
 	const op = "inquiry.Call"
-	recipient, err := s.party.ActiveRecipient(ctx, op, m.To)
+	recipient, err := s.member.ActiveRecipient(ctx, op, m.To)
 	if err != nil {
 		return nil, err
 	}
-	_, key, err := s.party.Signer(op)
+	_, key, err := s.member.Signer(op)
 	if err != nil {
 		return nil, err
 	}
-	signed, err := party.Sign(key, domain, m)
+	signed, err := local.Sign(key, domain, m)
 	if err != nil {
 		return nil, err
 	}
-	return envelope.Seal(s.party.Engine, rand.Reader, sealContext(domain, s.party.Self, m.To), signed, recipient)
+	return envelope.Seal(s.member.Engine, rand.Reader, sealContext(domain, s.member.Self, m.To), signed, recipient)
 }
 
 func (s *Service) open(ctx context.Context, domain string, from exchange.Dept, sealed []byte) (message, error) {
-	member, err := s.party.Member(ctx, from)
+	member, err := s.member.Member(ctx, from)
 	if err != nil {
-		return message{}, party.LedgerError("inquiry.Serve", err)
+		return message{}, local.LedgerError("inquiry.Serve", err)
 	}
-	signed, err := s.party.Unseal(sealContext(domain, from, s.party.Self), sealed)
+	signed, err := s.member.Unseal(sealContext(domain, from, s.member.Self), sealed)
 	if err != nil {
 		return message{}, forged(err)
 	}
 	var m message
-	now := s.party.Clock()
-	if _, err := s.party.VerifyMessage(member, from, domain, signed, &m, now); err != nil {
+	now := s.member.Clock()
+	if _, err := s.member.VerifyMessage(member, from, domain, signed, &m, now); err != nil {
 		return message{}, forged(err)
 	}
-	if !member.Active(now) || m.To != s.party.Self {
+	if !member.Active(now) || m.To != s.member.Self {
 		return message{}, forged(nil)
 	}
 	return m, nil

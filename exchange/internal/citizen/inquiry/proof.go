@@ -12,9 +12,9 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/normalize"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -40,13 +40,13 @@ func Describe(v *exchange.Viewing) (login, method string, ok bool) {
 
 // A proof shows every member who has logged in.
 type proof struct {
-	Challenge challenge               `cbor:"1,keyasint"`
-	Method    citizen.Method          `cbor:"2,keyasint"`
-	IDToken   string                  `cbor:"3,keyasint,omitempty"`
-	Chain     []byte                  `cbor:"4,keyasint,omitempty"`
-	Signature gm.Signature            `cbor:"5,keyasint,omitzero"`
-	Subject   exchange.Subject        `cbor:"6,keyasint,omitzero"`
-	Officers  []grounds.OperatorProof `cbor:"7,keyasint,omitempty"`
+	Challenge challenge                `cbor:"1,keyasint"`
+	Method    citizen.Method           `cbor:"2,keyasint"`
+	IDToken   string                   `cbor:"3,keyasint,omitempty"`
+	Chain     []byte                   `cbor:"4,keyasint,omitempty"`
+	Signature gm.Signature             `cbor:"5,keyasint,omitzero"`
+	Subject   exchange.Subject         `cbor:"6,keyasint,omitzero"`
+	Officers  []decision.OperatorProof `cbor:"7,keyasint,omitempty"`
 	// Represented is for whom the person acts, by a register's confirmation.
 	Represented  exchange.Subject          `cbor:"8,keyasint,omitzero"`
 	Relationship *exchange.RelationshipRef `cbor:"9,keyasint,omitempty"`
@@ -74,13 +74,13 @@ func (s *Service) authenticate(ctx context.Context, centre exchange.Dept, p proo
 		return citizen.Login{}, err
 	}
 	who := citizen.Login{Method: p.Method, Expires: p.Challenge.expires()}
-	now := s.party.Clock()
+	now := s.member.Clock()
 	switch who.Proof, err = canon.Marshal(p); {
 	case err != nil || len(who.Proof) > maxProof:
 		err = refused("the proof is malformed or larger than 32 KiB", err)
-	case p.Challenge.Origin != s.party.Ledger.Origin() || p.Challenge.Centre != centre:
+	case p.Challenge.Origin != s.member.Ledger.Origin() || p.Challenge.Centre != centre:
 		err = refused("it is meant for another portal", nil)
-	case !now.Before(who.Expires) || p.Challenge.begun().After(now.Add(grounds.ClockSkew)):
+	case !now.Before(who.Expires) || p.Challenge.begun().After(now.Add(decision.ClockSkew)):
 		err = refusedAt("", "fault.challenge", "it has expired, or is not valid yet", nil)
 	case p.Method == citizen.ByOIDC:
 		who.Subject, who.Expires, err = s.verifyToken(ctx, base.Portal, p)
@@ -88,7 +88,7 @@ func (s *Service) authenticate(ctx context.Context, centre exchange.Dept, p proo
 		who.Subject, err = s.verifyKey(base, p, now)
 	case p.Method == citizen.AtCounter:
 		who.Subject, err = p.Subject, s.verifyOfficers(ctx, p)
-	case p.Method == citizen.InDemo && base.Portal.DemoLogin && s.party.Population == exchange.Synthetic:
+	case p.Method == citizen.InDemo && base.Portal.DemoLogin && s.member.Population == exchange.Synthetic:
 		who.Subject = s.person(p.Subject.ID) // only a citizen number shows that a person is synthetic
 	default:
 		err = refused("this way to log in is not accepted", nil)
@@ -96,7 +96,7 @@ func (s *Service) authenticate(ctx context.Context, centre exchange.Dept, p proo
 	if err != nil {
 		return citizen.Login{}, err
 	}
-	if !identifies(who.Subject, s.party.Population) {
+	if !identifies(who.Subject, s.member.Population) {
 		const why = "it names no valid identity number of this exchange"
 		if p.Method == citizen.ByKey {
 			return citizen.Login{}, refusedAt("certificates", "fault.untrusted", why, nil)
@@ -122,13 +122,13 @@ func (s *Service) verifyToken(ctx context.Context, portal policy.Portal, p proof
 	switch {
 	case err != nil:
 		return exchange.Subject{}, time.Time{}, err
-	case token.nonce != p.Challenge.nonce(s.party.Engine):
+	case token.nonce != p.Challenge.nonce(s.member.Engine):
 		return exchange.Subject{}, time.Time{}, refused("the ID token belongs to another login", nil)
 	case token.issued.Before(begun.Add(-issuerSkew)):
 		// Otherwise the centre could have a person answer a challenge that it uses much later.
 		return exchange.Subject{}, time.Time{}, refused("the ID token is older than its challenge: "+
 			"check the issuer's clock", nil)
-	case p.prompted && token.sessionAge > s.party.Clock().Sub(begun)+grounds.ClockSkew:
+	case p.prompted && token.sessionAge > s.member.Clock().Sub(begun)+decision.ClockSkew:
 		return exchange.Subject{}, time.Time{}, refused("the issuer reused an earlier login despite prompt=login", nil)
 	}
 	if token.expires.After(p.Challenge.expires()) {
@@ -138,7 +138,7 @@ func (s *Service) verifyToken(ctx context.Context, portal policy.Portal, p proof
 }
 
 func (s *Service) person(number string) exchange.Subject {
-	return normalize.Subject(exchange.Subject{Kind: exchange.Person, ID: number}, s.party.Population)
+	return normalize.Subject(exchange.Subject{Kind: exchange.Person, ID: number}, s.member.Population)
 }
 
 func (s *Service) verifyKey(base *policy.Baseline, p proof, now time.Time) (exchange.Subject, error) {
@@ -154,7 +154,7 @@ func (s *Service) verifyKey(base *policy.Baseline, p proof, now time.Time) (exch
 	case owner.Organisation:
 		return exchange.Subject{}, refusedAt("certificates", "fault.untrusted",
 			"the certificate is an organisation's", nil)
-	case !s.party.Engine.Verify(owner.Key, p.Challenge.text(exchange.Subject{}), p.Signature):
+	case !s.member.Engine.Verify(owner.Key, p.Challenge.text(exchange.Subject{}), p.Signature):
 		return exchange.Subject{}, refusedAt("signature", "fault.mismatch",
 			"the signature does not match the challenge and the certificate", nil)
 	}
@@ -173,18 +173,18 @@ func (s *Service) verifyOfficers(ctx context.Context, p proof) error {
 	}
 	for _, officer := range o {
 		var serves bool
-		if err := s.party.Ledger.Read(ctx, func(v *ledger.View) error {
-			serves, _ = s.party.Reader.Serves(v, p.Challenge.Centre, officer.Ticket())
+		if err := s.member.Ledger.Read(ctx, func(v *ledger.View) error {
+			serves, _ = s.member.Reader.Serves(v, p.Challenge.Centre, officer.Ticket())
 			return nil
 		}); err != nil {
-			return party.LedgerError("inquiry.Login", err)
+			return local.LedgerError("inquiry.Login", err)
 		}
 		if !serves {
 			return refusedAt("officer1", "fault.officers",
 				"an officer is not on the service centre's roster, or is suspended", nil)
 		}
 		key, err := gm.ParsePublicKey(officer.Key[:])
-		if err != nil || !s.party.Engine.Verify(key, p.Challenge.text(p.Subject), officer.Signature) {
+		if err != nil || !s.member.Engine.Verify(key, p.Challenge.text(p.Subject), officer.Signature) {
 			return refusedAt("signature1", "fault.officer_signatures",
 				"an officer's signature does not match the challenge and the person", err)
 		}
@@ -203,8 +203,8 @@ func (s *Service) admit(ctx context.Context, centre exchange.Dept, raw []byte) (
 	if err != nil {
 		return citizen.Login{}, err
 	}
-	id := s.party.Engine.Sum(raw)
-	defer s.party.DB.Lock("inquiry" + string(id[:]))()
+	id := s.member.Engine.Sum(raw)
+	defer s.member.DB.Lock("inquiry" + string(id[:]))()
 	if _, known := s.admitted.get(id); known {
 		return who, nil
 	}
@@ -212,7 +212,7 @@ func (s *Service) admit(ctx context.Context, centre exchange.Dept, raw []byte) (
 		For: map[string]string{viewMethod: string(p.Method), viewLogin: hex.EncodeToString(id[:8])}}
 	if p.Method == citizen.AtCounter {
 		first, second := string(p.Officers[0].Operator), string(p.Officers[1].Operator)
-		if now := s.party.Clock(); !s.counter.Take(first, now) || !s.counter.Take(second, now) {
+		if now := s.member.Clock(); !s.counter.Take(first, now) || !s.counter.Take(second, now) {
 			return citizen.Login{}, busy(fmt.Sprintf("an officer has reached the limit of %d a day", counterQuota))
 		}
 		view.For[viewOfficers] = first + ", " + second
@@ -227,6 +227,6 @@ func (s *Service) admit(ctx context.Context, centre exchange.Dept, raw []byte) (
 	if err != nil {
 		return citizen.Login{}, err
 	}
-	_, err = s.admitted.add(id, struct{}{}, p.Challenge.expires(), s.party.Clock())
+	_, err = s.admitted.add(id, struct{}{}, p.Challenge.expires(), s.member.Clock())
 	return who, err
 }

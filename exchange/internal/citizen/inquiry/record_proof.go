@@ -12,7 +12,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/privacy/ownrequest"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -70,7 +70,7 @@ func (s *Service) Prove(ctx context.Context, r *ownrequest.Request, c citizen.Cr
 	}
 	line := requestLine(*r)
 	who, err := s.verifyLine(ctx, p, line, cmp.Or(r.Own.Actor, r.Subject))
-	r.ID = p.Challenge.basisID(s.party.Engine, line)
+	r.ID = p.Challenge.basisID(s.member.Engine, line)
 	r.NotAfter = p.Challenge.Expires
 	r.Own.Login = policy.Login(p.Method)
 	r.Own.Proof = who.Proof
@@ -94,7 +94,7 @@ func (s *Service) VerifyRequest(ctx context.Context, r authority.Record) error {
 	}
 	covered := exchange.Covered{Provider: r.Provider, Subject: r.Subject, Views: r.Views, Params: r.Params}
 	line := recordLine(r.Grantee, covered, own.Certificate)
-	if r.ID != p.Challenge.basisID(s.party.Engine, line) {
+	if r.ID != p.Challenge.basisID(s.member.Engine, line) {
 		return refused("the legal basis does not have the proof's ID", nil)
 	}
 	_, err := s.verifyLine(ctx, p, line, cmp.Or(own.Actor, r.Subject))
@@ -116,13 +116,13 @@ func (s *Service) verifyLine(ctx context.Context, p proof, line string, by excha
 // two durations, so the issuer's clock does not matter.
 func (s *Service) checkReauthenticated(token idToken, c challenge) error {
 	tolerance := 2 * time.Second // all four times are in whole seconds
-	if c.Centre != s.party.Self {
-		tolerance += grounds.ClockSkew
+	if c.Centre != s.member.Self {
+		tolerance += decision.ClockSkew
 	}
 	if !token.hasAuthTime {
 		return refused("the ID token has no auth_time, which a record needs", nil)
 	}
-	if token.sessionAge.Abs() > min(s.party.Clock().Sub(c.begun())+tolerance, maxSessionAge) {
+	if token.sessionAge.Abs() > min(s.member.Clock().Sub(c.begun())+tolerance, maxSessionAge) {
 		return refused("the issuer reused an earlier login", nil)
 	}
 	return nil

@@ -25,7 +25,7 @@ func (s *Service) Represent(ctx context.Context, who citizen.Login, subject exch
 	}
 	p.Represented = subject
 	p.Relationship = ref
-	return s.admit(ctx, s.party.Self, canon.MustMarshal(p))
+	return s.admit(ctx, s.member.Self, canon.MustMarshal(p))
 }
 
 // represented turns a person's verified login into the subject's, if the register still confirms the relationship.

@@ -6,14 +6,14 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 )
 
 func TestVisitEndsWithTheNextPerson(t *testing.T) {
 	v := &Visits{byClerk: map[exchange.Operator]*visit{}}
 	begin := func(person string, clerk, witness exchange.Operator) citizen.Login {
 		p := proof{Method: citizen.AtCounter, Subject: exchange.Subject{Kind: exchange.Person, ID: person},
-			Officers: []grounds.OperatorProof{{Operator: clerk}, {Operator: witness}}}
+			Officers: []decision.OperatorProof{{Operator: clerk}, {Operator: witness}}}
 		v.begin(p)
 		return citizen.Login{Subject: p.Subject, Proof: canon.MustMarshal(p)}
 	}

@@ -14,7 +14,7 @@ import (
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/core/glossary"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/rowname"
 	"xinqiao/exchange/internal/privacy/correction"
 	"xinqiao/ledger"
@@ -40,7 +40,7 @@ type Search func(ctx context.Context, subject string, kind ledger.Kind, size uin
 
 // A Service responds to the centre as a member, and implements citizen.Corrections at the centre.
 type Service struct {
-	party    *party.Party
+	member   *local.Member
 	network  citizen.Network
 	register Register
 	about    Search
@@ -48,7 +48,7 @@ type Service struct {
 }
 
 // New returns a Service and registers its operations.
-func New(p *party.Party, n citizen.Network, r Register, about Search, recovery correction.Recovery) *Service {
+func New(p *local.Member, n citizen.Network, r Register, about Search, recovery correction.Recovery) *Service {
 	s := &Service{p, n, r, about, recovery}
 	n.Handle(opCheck, withRequest(s.check))
 	n.Handle(opFile, withRequest(s.file))
@@ -70,18 +70,18 @@ func (s *Service) File(ctx context.Context, who citizen.Login, f citizen.Correct
 	if err != nil {
 		return c, err
 	}
-	if err := s.party.Sync(ctx); err != nil { // a relayed access may be newer than this replica
+	if err := s.member.Sync(ctx); err != nil { // a relayed access may be newer than this replica
 		return c, err
 	}
 	e, err := s.accessAt(r.Access)
 	if err != nil {
 		return c, err
 	}
-	names, err := glossary.Read(ctx, s.party)
+	names, err := glossary.Read(ctx, s.member)
 	if err != nil {
 		return c, err
 	}
-	defer s.party.DB.Lock("own-correction\x00" + who.Subject.Key())() // so that each check sees the request before it
+	defer s.member.DB.Lock("own-correction\x00" + who.Subject.Key())() // so that each check sees the request before it
 	var v verdict
 	if err := s.call(ctx, e.Access.Holder, who, opCheck, r, &v); err != nil {
 		return c, err
@@ -101,7 +101,7 @@ func (s *Service) File(ctx context.Context, who citizen.Login, f citizen.Correct
 // List implements citizen.Corrections.
 func (s *Service) List(ctx context.Context, who citizen.Login) (citizen.CorrectionList, error) {
 	all := citizen.CorrectionList{Corrections: []citizen.Correction{}, Silent: []exchange.Dept{}}
-	names, err := glossary.Read(ctx, s.party)
+	names, err := glossary.Read(ctx, s.member)
 	if err != nil {
 		return all, err
 	}

@@ -10,7 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/rowname"
 	"xinqiao/exchange/internal/privacy/correction"
 	"xinqiao/ledger"
@@ -41,7 +41,7 @@ func withRequest[T any](fn func(context.Context, citizen.Login, request) (T, err
 
 // accessAt returns the entry at an index, if it is an access that was answered.
 func (s *Service) accessAt(index uint64) (ledger.Entry, error) {
-	leaf, e, err := s.party.EntryAt(index)
+	leaf, e, err := s.member.EntryAt(index)
 	if err != nil && !errors.Is(err, ledger.ErrNotFound) {
 		return e, err
 	}
@@ -56,7 +56,7 @@ func (s *Service) detailAt(index uint64) (*ledger.Access, ledger.Body, error) {
 	if err != nil {
 		return nil, ledger.Body{}, err
 	}
-	body, gap, err := s.party.BodyOf(e)
+	body, gap, err := s.member.BodyOf(e)
 	if err == nil && gap != "" {
 		err = errNoAccess()
 	}
@@ -90,7 +90,7 @@ func (s *Service) check(ctx context.Context, who citizen.Login, r request) (none
 	if err != nil {
 		return none, err
 	}
-	item, err := s.party.Item(ctx, s.party.Self, body.Item)
+	item, err := s.member.Item(ctx, s.member.Self, body.Item)
 	if err != nil {
 		return none, err
 	}
@@ -124,11 +124,11 @@ func (s *Service) check(ctx context.Context, who citizen.Login, r request) (none
 			return verdict{Same: new(s.describe(c))}, nil
 		}
 	}
-	return verdict{Full: atLimit(earlier, s.party.Clock())}, nil
+	return verdict{Full: atLimit(earlier, s.member.Clock())}, nil
 }
 
 func periodOf(body ledger.Body) exchange.Params {
-	q, _ := party.ReadUnverified(body.Request) // the holder has answered it
+	q, _ := local.ReadUnverified(body.Request) // the holder has answered it
 	return q.Params
 }
 
@@ -161,7 +161,7 @@ func (s *Service) file(ctx context.Context, who citizen.Login, r request) (citiz
 // describe leaves out the reason, which may quote the record.
 func (s *Service) describe(c exchange.Correction) citizen.Correction {
 	return citizen.Correction{ID: c.ID, Holder: c.Holder, Item: c.Item, Field: c.Field, State: c.State, Filed: c.Filed,
-		Due: c.Due, Answered: c.Answered, Overdue: !c.State.Rules() && !s.party.Clock().Before(c.Due)}
+		Due: c.Due, Answered: c.Answered, Overdue: !c.State.Rules() && !s.member.Clock().Before(c.Due)}
 }
 
 func (s *Service) list(ctx context.Context, who citizen.Login, _ []byte) ([]byte, error) {
@@ -195,7 +195,7 @@ func (s *Service) rowOf(ctx context.Context, who citizen.Login, c exchange.Corre
 	if len(row) == 0 || who.Represented() && c.FiledBy != exchange.FiledByRepresentative {
 		return nil, nil
 	}
-	item, err := s.party.Item(ctx, c.Holder, c.Item)
+	item, err := s.member.Item(ctx, c.Holder, c.Item)
 	for _, f := range item.KeyFields() {
 		if value, named := row[f.Name]; named {
 			key = append(key, citizen.Value{Field: citizen.Field{Name: f.Name, Mode: exchange.Value}, Value: value})
@@ -210,9 +210,9 @@ func (s *Service) known(ctx context.Context, subject exchange.Subject) ([]exchan
 	if err != nil {
 		return nil, err
 	}
-	rows, err := s.about(ctx, subject.Key(), ledger.KindAccess, s.party.Ledger.Size(), citizen.MaxRecords)
+	rows, err := s.about(ctx, subject.Key(), ledger.KindAccess, s.member.Ledger.Size(), citizen.MaxRecords)
 	for _, row := range rows {
-		if row.Requester != s.party.Self || row.Operator != exchange.PortalOperator {
+		if row.Requester != s.member.Self || row.Operator != exchange.PortalOperator {
 			continue
 		}
 		delivered, err := s.register.Delivered(ctx, row.Index)
@@ -233,16 +233,16 @@ func (s *Service) maySee(ctx context.Context, who citizen.Login, c exchange.Corr
 	if c.Field == "" {
 		return c.FiledBy == exchange.FiledByRepresentative, nil
 	}
-	item, err := s.party.Item(ctx, c.Holder, c.Item)
+	item, err := s.member.Item(ctx, c.Holder, c.Item)
 	if field, known := item.Field(c.Field); err != nil || !known || field.Locates() {
 		return false, err
 	}
-	err = s.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		words, err := s.party.Reader.Words(v)
+	err = s.member.Ledger.Read(ctx, func(v *ledger.View) error {
+		vocabulary, err := s.member.Reader.Vocabulary(v)
 		if err != nil {
 			return err
 		}
-		rules, err := s.party.Reader.RulesOf(v, c.Holder, c.Item, words)
+		rules, err := s.member.Reader.RulesOf(v, c.Holder, c.Item, vocabulary)
 		ok = slices.ContainsFunc(rules, func(r policy.Rule) bool {
 			return slices.Contains(r.Representatives, c.Field) &&
 				!v.Now().Before(r.NotBefore) && v.Now().Before(r.NotAfter)

@@ -14,7 +14,7 @@ import (
 
 // Offers implements citizen.OwnRecords.
 func (s *Service) Offers(ctx context.Context, who citizen.Login) ([]citizen.Offer, error) {
-	if err := s.cfg.Party.Reader.PreloadRules(ctx, s.cfg.Party.Ledger); err != nil {
+	if err := s.cfg.Member.Reader.PreloadRules(ctx, s.cfg.Member.Ledger); err != nil {
 		return nil, err
 	}
 	offers := []citizen.Offer{}

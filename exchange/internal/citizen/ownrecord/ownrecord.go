@@ -12,7 +12,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/citizen/inquiry"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/privacy/ownrequest"
 	"xinqiao/policy/authority"
 )
@@ -22,7 +22,7 @@ const maxDaily = 500
 
 // Config is what a Service needs. Every field is required.
 type Config struct {
-	Party    *party.Party
+	Member   *local.Member
 	Members  func() []exchange.Dept
 	Proofs   *inquiry.Service
 	Requests *ownrequest.Service
@@ -33,11 +33,11 @@ type Config struct {
 // A Service implements citizen.OwnRecords. It is safe for concurrent use.
 type Service struct {
 	cfg     Config
-	fetches party.DailyQuota // by person
+	fetches local.DailyQuota // by person
 }
 
 // New returns a Service.
-func New(cfg Config) *Service { return &Service{cfg: cfg, fetches: party.DailyQuota{Limit: maxDaily}} }
+func New(cfg Config) *Service { return &Service{cfg: cfg, fetches: local.DailyQuota{Limit: maxDaily}} }
 
 // Challenge implements citizen.OwnRecords.
 func (s *Service) Challenge(ctx context.Context, who citizen.Login,
@@ -67,7 +67,7 @@ func (s *Service) Fetch(ctx context.Context, who citizen.Login, r citizen.Record
 	if err := s.prove(ctx, who, &route.Request, proof); err != nil {
 		return citizen.OwnRecord{}, err
 	}
-	if !s.fetches.Take(who.Person().Key(), s.cfg.Party.Clock()) {
+	if !s.fetches.Take(who.Person().Key(), s.cfg.Member.Clock()) {
 		return citizen.OwnRecord{}, overQuota(exchange.DenyExhausted, fmt.Sprintf("%d records", maxDaily))
 	}
 	answer, err := s.cfg.Requests.Ask(ctx, route.Request)
@@ -77,7 +77,7 @@ func (s *Service) Fetch(ctx context.Context, who citizen.Login, r citizen.Record
 	item := route.Item
 	record := citizen.OwnRecord{Access: strconv.FormatUint(answer.Index, 10), Holder: item.Holder, Item: item.Item,
 		ItemTitle: titleOf(item), Params: r.Params, Found: answer.Outcome == exchange.Allowed,
-		AsOf: party.FromMillis(answer.AsOf), Fields: valuesOf(item, answer.Fields)}
+		AsOf: local.FromMillis(answer.AsOf), Fields: valuesOf(item, answer.Fields)}
 	for _, row := range answer.Rows {
 		record.Rows = append(record.Rows, valuesOf(item, row))
 	}
@@ -100,7 +100,7 @@ func (s *Service) plan(ctx context.Context, who citizen.Login, r citizen.RecordR
 		return route, err
 	}
 	if r.Certificate != nil {
-		if field, fault := ownrequest.CheckTerms(*r.Certificate, s.cfg.Party.Clock()); fault != "" {
+		if field, fault := ownrequest.CheckTerms(*r.Certificate, s.cfg.Member.Clock()); fault != "" {
 			return route, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/" + field,
 				Err: citizen.Fault(fault), Msg: field + " is not valid for a certificate",
 				Hint: "give a short purpose without an ID number, and an end within 90 days"}

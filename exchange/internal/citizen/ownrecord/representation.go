@@ -7,7 +7,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/citizen/inquiry"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/privacy/relationship"
 	"xinqiao/policy"
 )
@@ -20,24 +20,24 @@ const (
 
 // Representation implements citizen.Representation. It is safe for concurrent use.
 type Representation struct {
-	party       *party.Party
+	member      *local.Member
 	logins      *inquiry.Service
 	registers   *relationship.Service
-	attempts    party.DailyQuota // by person
-	unconfirmed party.DailyQuota
+	attempts    local.DailyQuota // by person
+	unconfirmed local.DailyQuota
 }
 
 // NewRepresentation returns a Representation.
-func NewRepresentation(p *party.Party, logins *inquiry.Service, registers *relationship.Service) *Representation {
-	return &Representation{party: p, logins: logins, registers: registers,
-		attempts: party.DailyQuota{Limit: maxDailyAttempts}, unconfirmed: party.DailyQuota{Limit: maxDailyUnconfirmed}}
+func NewRepresentation(p *local.Member, logins *inquiry.Service, registers *relationship.Service) *Representation {
+	return &Representation{member: p, logins: logins, registers: registers,
+		attempts: local.DailyQuota{Limit: maxDailyAttempts}, unconfirmed: local.DailyQuota{Limit: maxDailyUnconfirmed}}
 }
 
 // ActFor implements citizen.Representation.
 func (r *Representation) ActFor(ctx context.Context, who citizen.Login,
 	subject exchange.Subject) (citizen.Login, error) {
 	person := who.Person()
-	now := r.party.Clock()
+	now := r.member.Clock()
 	if r.unconfirmed.Full(person.Key(), now) || !r.attempts.Take(person.Key(), now) {
 		return citizen.Login{}, overQuota(exchange.DenyProbes,
 			fmt.Sprintf("%d attempts, or %d that were not confirmed", maxDailyAttempts, maxDailyUnconfirmed))

@@ -24,8 +24,8 @@ const (
 	casesPerPage      = 20
 	ipv6NetworkLength = 64 // one subscriber has a whole network
 
-	// pace spaces the requests that run beside exchanges: up to 50 a second for every two cores.
-	pace = 20 * time.Millisecond
+	// rateLimit spaces the requests that run beside exchanges: up to 50 a second for every two cores.
+	rateLimit = 20 * time.Millisecond
 
 	// MaxConnections is the most connections that the portal's listener should keep open.
 	MaxConnections = 1024

@@ -105,8 +105,8 @@ const (
 // New returns the portal's handler.
 func New(cfg Config) (http.Handler, error) {
 	p := &portal{Config: cfg, sessions: sessions{engine: cfg.Engine}, slots: slots{used: map[string]int{}},
-		queues: map[string]*priority.Queue{poolMembers: cfg.Priority.NewQueue(pace),
-			poolLogin: cfg.Priority.NewQueue(pace)}}
+		queues: map[string]*priority.Queue{poolMembers: cfg.Priority.NewQueue(rateLimit),
+			poolLogin: cfg.Priority.NewQueue(rateLimit)}}
 	var err error
 	if p.pages, err = webui.ParsePages(nil, files); err != nil {
 		return nil, err

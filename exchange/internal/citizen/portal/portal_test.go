@@ -235,7 +235,7 @@ func TestPagesYieldToExchangesButWithdrawalsDoNot(t *testing.T) {
 		f := newFixture(t)
 		token := f.login("A")
 		f.list = func() citizen.AccessList {
-			<-time.After(pace / 2)
+			<-time.After(rateLimit / 2)
 			return citizen.AccessList{}
 		}
 		f.gate.NoteExchange()
@@ -252,7 +252,7 @@ func TestPagesYieldToExchangesButWithdrawalsDoNot(t *testing.T) {
 		}
 		requests.Wait()
 		slots := max(1, runtime.GOMAXPROCS(0)/2)
-		if want := time.Duration((maxInProgress-1)/slots)*pace + pace/2; time.Since(start) != want {
+		if want := time.Duration((maxInProgress-1)/slots)*rateLimit + rateLimit/2; time.Since(start) != want {
 			t.Errorf("the pages took %v, want %v", time.Since(start), want)
 		}
 	})

@@ -10,7 +10,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -46,7 +46,7 @@ func (d declaration) valid(author, centre exchange.Dept, at time.Time) bool {
 
 // A Declarer records this department's totals for each finished month.
 type Declarer struct {
-	party   *party.Party
+	member  *local.Member
 	spared  SparedFunc
 	ratings citizen.Satisfaction
 	next    records.Unencrypted[time.Time] // the first month that is not declared yet
@@ -56,20 +56,20 @@ type Declarer struct {
 type SparedFunc func(ctx context.Context, from, to time.Time) (cases, materials, spared int, err error)
 
 // NewDeclarer returns a Declarer and declares its table.
-func NewDeclarer(p *party.Party, spared SparedFunc, ratings citizen.Satisfaction) *Declarer {
-	return &Declarer{party: p, spared: spared, ratings: ratings,
+func NewDeclarer(p *local.Member, spared SparedFunc, ratings citizen.Satisfaction) *Declarer {
+	return &Declarer{member: p, spared: spared, ratings: ratings,
 		next: records.NewPlain(p.DB, "declared", records.Times(), records.Indefinite, records.Kept)}
 }
 
 // Declare records the finished months that are still missing. After a failure it may repeat a declaration, which is
 // harmless: only the first counts.
 func (d *Declarer) Declare(ctx context.Context) error {
-	key, now := []byte("next"), d.party.Clock().Add(-declareAfter)
+	key, now := []byte("next"), d.member.Clock().Add(-declareAfter)
 	next, _, err := d.next.Get(key)
 	if err != nil {
 		return err
 	}
-	for next = party.Later(next, monthStart(now, 1-periodMonths)); next.Before(monthStart(now, 0)); {
+	for next = local.Later(next, monthStart(now, 1-periodMonths)); next.Before(monthStart(now, 0)); {
 		list, err := d.totals(ctx, next)
 		if err != nil {
 			return err
@@ -81,7 +81,7 @@ func (d *Declarer) Declare(ctx context.Context) error {
 		}
 		next = monthStart(next, 1)
 		if len(list) > 0 || !next.Before(monthStart(now, 0)) {
-			if err := d.party.DB.Commit(d.next.Set(key, next)); err != nil {
+			if err := d.member.DB.Commit(d.next.Set(key, next)); err != nil {
 				return err
 			}
 		}
@@ -100,7 +100,7 @@ func (d *Declarer) totals(ctx context.Context, month time.Time) (list []declarat
 		if cases < smallCount {
 			f = Figure{Suppressed: true}
 		}
-		list = append(list, declaration{cell{MaterialsSpared, d.party.Self, monthOf(month)}, f})
+		list = append(list, declaration{cell{MaterialsSpared, d.member.Self, monthOf(month)}, f})
 	}
 	ratings, err := d.ratings.Totals(month)
 	for _, dept := range slices.Sorted(maps.Keys(ratings)) {
@@ -118,7 +118,7 @@ func (d *Declarer) totals(ctx context.Context, month time.Time) (list []declarat
 func (d *Declarer) record(ctx context.Context, one declaration) error {
 	id := ledger.NewID()
 	content := canon.MustMarshal(one)
-	return d.party.Append(ctx, "public.Declare", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id,
-		Author: d.party.Self, Origin: d.party.Clock().UnixMilli(),
-		Statement: &ledger.Statement{Type: typeTotals, Commitment: d.party.Engine.Sum(content), Content: content}})
+	return d.member.Append(ctx, "public.Declare", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id,
+		Author: d.member.Self, Origin: d.member.Clock().UnixMilli(),
+		Statement: &ledger.Statement{Type: typeTotals, Commitment: d.member.Engine.Sum(content), Content: content}})
 }

@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 )
 
 // A small count or complement must give the same figure as every other small one, and the figure must be true.
@@ -36,7 +36,7 @@ type fixedRatings map[exchange.Dept]citizen.Totals
 func (r fixedRatings) Totals(time.Time) (map[exchange.Dept]citizen.Totals, error) { return r, nil }
 
 func TestDeclarationsAreSuppressed(t *testing.T) {
-	d := Declarer{party: &party.Party{Config: party.Config{Self: "renshe"}},
+	d := Declarer{member: &local.Member{Config: local.Config{Self: "renshe"}},
 		ratings: fixedRatings{"gongan": {5, 6, 7, 8, 9}, "renshe": {1, 0, 0, 0, 40}, "shuiwu": {0, 0, 0, 0, 3}},
 		spared:  func(context.Context, time.Time, time.Time) (int, int, int, error) { return 9, 90, 45, nil }}
 	got, err := d.totals(t.Context(), time.Date(2027, 2, 1, 0, 0, 0, 0, exchange.Zone()))

@@ -13,7 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/citizen/disclosure"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/ledger"
 	"xinqiao/ledger/parts"
 	"xinqiao/policy"
@@ -47,7 +47,7 @@ type complaint struct {
 // accesses: it has the current governance facts, the share requests, the register, and the period's statements.
 type snapshot struct {
 	engine gm.Engine
-	reader *grounds.Reader
+	reader *decision.Reader
 	parts  parts.Source
 	now    time.Time // of the checkpoint's last entry
 
@@ -62,7 +62,7 @@ type snapshot struct {
 
 // readSnapshot reads the first size entries in one pass.
 func readSnapshot(ctx context.Context, src Source, size uint64) (*snapshot, error) {
-	s := &snapshot{engine: src.Engine, reader: grounds.NewReader(src.Engine, src.Origin, src.Log), parts: src.Parts,
+	s := &snapshot{engine: src.Engine, reader: decision.NewReader(src.Engine, src.Origin, src.Log), parts: src.Parts,
 		facts: map[factKey]ledger.Recorded{}, register: disclosure.Index{}, complaints: map[gm.Digest]complaint{},
 		declared: map[cell]Figure{}, flows: map[flow]flowCount{}}
 	err := src.Leaves(size-1, size, func(_ uint64, raw []byte) error {
@@ -116,7 +116,8 @@ func (s *snapshot) add(r ledger.Recorded) {
 // addStatement keeps only the first statement about anything, so that a later one improves no score.
 func (s *snapshot) addStatement(r ledger.Recorded) {
 	st, at, author := r.Entry.Statement, r.Leaf.At(), r.Entry.Author
-	if s.register.Apply(ledger.Told{Index: r.Index, Leaf: r.Leaf, Entry: r.Entry}) || at.Before(s.periodStart()) {
+	if s.register.Apply(ledger.VerifiedLeaf{Index: r.Index, Leaf: r.Leaf, Entry: r.Entry}) ||
+		at.Before(s.periodStart()) {
 		return
 	}
 	centre := s.baseline().Portal.Centre
@@ -156,8 +157,8 @@ func (s *snapshot) isKnown(dept exchange.Dept) bool {
 
 // baseline returns the baseline, or an empty one if there is none that this version can read.
 func (s *snapshot) baseline() *policy.Baseline {
-	if words, err := s.reader.Words(s.view()); err == nil && words.Baseline != nil {
-		return words.Baseline
+	if vocabulary, err := s.reader.Vocabulary(s.view()); err == nil && vocabulary.Baseline != nil {
+		return vocabulary.Baseline
 	}
 	return &policy.Baseline{}
 }

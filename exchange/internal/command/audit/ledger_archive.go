@@ -99,7 +99,7 @@ type archivedNode struct{ cfg host.Config }
 
 var _ archive.Source = archivedNode{}
 
-func (a archivedNode) Standing(ctx context.Context) (archive.Standing, error) {
+func (a archivedNode) State(ctx context.Context) (archive.State, error) {
 	return cli.CallNode(ctx, a.cfg, admin.ArchiveStatus(), admin.None{})
 }
 

@@ -49,7 +49,7 @@ Reasons:
 			if err != nil {
 				return err
 			}
-			return sayErased(cmd, list, !cli.WantsJSON(cmd))
+			return printErased(cmd, list, !cli.WantsJSON(cmd))
 		},
 	}, cli.ConfigFlag, cli.OutputFlag)
 	cli.RequiredString(cmd, &reason, "reason", "reason: retention, request, court or error")
@@ -69,8 +69,8 @@ func reasons() string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-// sayErased says what became of each entry, and fails when the ledger has refused one.
-func sayErased(cmd *cobra.Command, list []admin.Ordered, text bool) error {
+// printErased says what became of each entry, and fails when the ledger has refused one.
+func printErased(cmd *cobra.Command, list []admin.Ordered, text bool) error {
 	for _, o := range list {
 		switch {
 		case o.Result == ledger.Rejected.String():

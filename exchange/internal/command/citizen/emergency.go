@@ -36,7 +36,7 @@ func newEmergencyList() *cobra.Command {
 		Use:     "list --config FILE",
 		Short:   "List emergency accesses and their review status",
 		Example: "  xinqiao emergency list --config node.yaml",
-		RunE: cli.With(snapshot.Shares, func(cmd *cobra.Command, s governance.Standing, _ []string) error {
+		RunE: cli.With(snapshot.Shares, func(cmd *cobra.Command, s governance.Snapshot, _ []string) error {
 			return printEmergencies(cmd, append([]authority.Emergency{}, s.Emergencies...), s.Emergencies...)
 		}),
 	}, snapshot.Flags)

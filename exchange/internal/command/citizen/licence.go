@@ -25,7 +25,7 @@ func newLicenceCommand() *cobra.Command {
 		Short: "Issue and manage electronic licences",
 		Long: `Manage electronic licences (电子证照). The issuing department maintains their status for all
 departments. An item is issued as a licence if its catalogue entry has the field ecert_id.`,
-	}, newLicenceIssue(), newLicenceImport(), newLicenceShow(), newLicenceLapsing(), newLicenceRepair(),
+	}, newLicenceIssue(), newLicenceImport(), newLicenceShow(), newLicenceExpiring(), newLicenceRepair(),
 		newLicenceRefused(),
 		newLicenceChange("suspend", exchange.LicenceSuspended, "Suspend a licence"),
 		newLicenceChange("resume", exchange.LicenceValid, "Reinstate a suspended licence"),
@@ -97,7 +97,7 @@ recorded in the ledger first.`,
 	}, cli.NodeFlags)
 }
 
-func newLicenceLapsing() *cobra.Command {
+func newLicenceExpiring() *cobra.Command {
 	return cli.New(&cobra.Command{
 		Use:   "lapsing --config FILE",
 		Short: "List recently requested licences that are expiring or expired",

@@ -49,7 +49,7 @@ func newNoticeDenied() *cobra.Command {
 registering department. OF ALL compares the denials with all confirmations requested for that
 department. The sharing authority can run this offline with --standing (xinqiao share standing).`,
 		Example: "  xinqiao notice denied --standing standing.json",
-		RunE: cli.With(snapshot.Shares, func(cmd *cobra.Command, s governance.Standing, _ []string) error {
+		RunE: cli.With(snapshot.Shares, func(cmd *cobra.Command, s governance.Snapshot, _ []string) error {
 			denied := cli.Filter(s.Answers, func(a governance.ConsentAnswer) bool {
 				return a.Said == exchange.Disowned
 			})

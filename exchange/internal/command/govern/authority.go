@@ -29,7 +29,7 @@ under a new root (xinqiao pki init --replaces) also move the exchange to that ro
 trust files stay valid. Keep the old keys in the keyring: they open older access details.`,
 		Example: `  xinqiao authority renew --sign-cert authority/sign.pem --enc-cert authority/enc.pem \
     --standing standing.json --keyring authority/keys.xq --out order.xq`,
-		RunE: cli.With(snapshot.Read, func(cmd *cobra.Command, s governance.Standing, _ []string) error {
+		RunE: cli.With(snapshot.Read, func(cmd *cobra.Command, s governance.Snapshot, _ []string) error {
 			changes, err := f.renewal(cmd, s)
 			if err != nil {
 				return err
@@ -52,7 +52,7 @@ func (f *renewalFlags) addCertificates(cmd *cobra.Command) {
 	cmd.MarkFlagsRequiredTogether("sign-cert", "enc-cert")
 }
 
-func (f *renewalFlags) renewal(cmd *cobra.Command, s governance.Standing) ([]ledger.FactChange, error) {
+func (f *renewalFlags) renewal(cmd *cobra.Command, s governance.Snapshot) ([]ledger.FactChange, error) {
 	pair, err := readPair(exchange.Authority, f.signCert, f.encCert, cli.Now(cmd))
 	if err != nil {
 		return nil, err
@@ -70,7 +70,7 @@ func (f *renewalFlags) renewal(cmd *cobra.Command, s governance.Standing) ([]led
 }
 
 // recoveryFile signs a recovery, after the authority's renewal if certificates were given.
-func (f *renewalFlags) recoveryFile(cmd *cobra.Command, s governance.Standing,
+func (f *renewalFlags) recoveryFile(cmd *cobra.Command, s governance.Snapshot,
 	recovery []ledger.FactChange) ([]byte, error) {
 	if f.signCert == "" {
 		return snapshot.SignedChange(cmd, s, recovery...)

@@ -84,7 +84,7 @@ Submitting the change is refused while a node or standby host is too old, or a n
 			if err != nil {
 				return err
 			}
-			s, err := governance.ReadStanding(content)
+			s, err := governance.ReadSnapshot(content)
 			if err != nil {
 				return err
 			}
@@ -95,7 +95,7 @@ Submitting the change is refused while a node or standby host is too old, or a n
 			if len(changes) == 0 {
 				return errors.New("nothing to sign: the features are already enabled")
 			}
-			sayNeeds(cmd, hostVersions(cmd, s, versionsIn(content)), changes)
+			printRequiredUpgrades(cmd, hostVersions(cmd, s, versionsIn(content)), changes)
 			return snapshot.SignChange(cmd, s, changes...)
 		},
 	}, snapshot.ChangeFlags)

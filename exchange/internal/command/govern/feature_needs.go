@@ -16,7 +16,7 @@ import (
 // withVersions adds the members' versions to a governance snapshot while a feature is disabled, because the sharing
 // authority signs offline. If the node cannot tell them, feature enable reports them as unknown.
 func withVersions(cmd *cobra.Command, snapshot []byte) []byte {
-	s, err := governance.ReadStanding(snapshot)
+	s, err := governance.ReadSnapshot(snapshot)
 	if disabled, _ := s.EnableFeatures(); err != nil || len(disabled) == 0 {
 		return snapshot
 	}
@@ -49,7 +49,7 @@ type hostVersion struct {
 }
 
 // hostVersions lists both hosts of every member that has certificates.
-func hostVersions(cmd *cobra.Command, s governance.Standing, report admin.FeatureReport) (hosts []hostVersion) {
+func hostVersions(cmd *cobra.Command, s governance.Snapshot, report admin.FeatureReport) (hosts []hostVersion) {
 	for _, m := range s.Members {
 		if !m.Active || !m.CertActive {
 			continue
@@ -75,8 +75,8 @@ func hostVersions(cmd *cobra.Command, s governance.Standing, report admin.Featur
 	return hosts
 }
 
-// sayNeeds names what has to be upgraded before the changes are submitted.
-func sayNeeds(cmd *cobra.Command, hosts []hostVersion, changes []ledger.FactChange) {
+// printRequiredUpgrades names what has to be upgraded before the changes are submitted.
+func printRequiredUpgrades(cmd *cobra.Command, hosts []hostVersion, changes []ledger.FactChange) {
 	var enabling []ledger.Feature
 	for _, c := range changes {
 		enabling = append(enabling, ledger.FeatureOf(c.Key))

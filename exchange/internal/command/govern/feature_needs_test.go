@@ -12,8 +12,8 @@ import (
 
 func needsOf(t *testing.T, snapshot string, feature ledger.Feature) string {
 	t.Helper()
-	content := []byte(`{"format": "` + governance.StandingFormat + `"` + snapshot + "}")
-	s, err := governance.ReadStanding(content)
+	content := []byte(`{"format": "` + governance.SnapshotFormat + `"` + snapshot + "}")
+	s, err := governance.ReadSnapshot(content)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -23,7 +23,7 @@ func needsOf(t *testing.T, snapshot string, feature ledger.Feature) string {
 	var out strings.Builder
 	cmd := new(cobra.Command)
 	cmd.SetErr(&out)
-	sayNeeds(cmd, hostVersions(cmd, s, versionsIn(content)), []ledger.FactChange{feature.Enable()})
+	printRequiredUpgrades(cmd, hostVersions(cmd, s, versionsIn(content)), []ledger.FactChange{feature.Enable()})
 	return out.String()
 }
 

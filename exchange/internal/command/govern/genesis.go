@@ -76,16 +76,16 @@ func (f *genesisFlags) run(cmd *cobra.Command, requests []string) error {
 		return err
 	}
 	defer keys.Close()
-	founding, err := governance.ReadCharter(f.charter, time.Now())
+	bootstrap, err := governance.ReadCharter(f.charter, time.Now())
 	if err != nil {
 		return err
 	}
-	if err := f.write(keys, founding); err != nil {
+	if err := f.write(keys, bootstrap); err != nil {
 		return err
 	}
 	w := cli.NewColumnWriter(cmd.ErrOrStderr())
-	cli.Printf(cmd, w, "Signed: these are the members of %s\n", founding.Origin)
-	for _, m := range founding.Members {
+	cli.Printf(cmd, w, "Signed: these are the members of %s\n", bootstrap.Origin)
+	for _, m := range bootstrap.Members {
 		votes := ""
 		if m.Member.Voter {
 			votes = "votes"
@@ -98,12 +98,12 @@ func (f *genesisFlags) run(cmd *cobra.Command, requests []string) error {
 	if err := w.Flush(); err != nil {
 		return err
 	}
-	return f.printResult(cmd, founding)
+	return f.printResult(cmd, bootstrap)
 }
 
 // write signs the genesis file, and writes it with the trust file.
-func (f *genesisFlags) write(keys *keyring.Keyring, founding governance.Founding) error {
-	genesis, err := governance.Found(gm.Emmansun(), keys, founding)
+func (f *genesisFlags) write(keys *keyring.Keyring, bootstrap governance.BootstrapConfig) error {
+	genesis, err := governance.Bootstrap(gm.Emmansun(), keys, bootstrap)
 	if err != nil {
 		return err
 	}
@@ -113,18 +113,19 @@ func (f *genesisFlags) write(keys *keyring.Keyring, founding governance.Founding
 	if err := genesis.Write(filepath.Join(f.out, pki.GenesisFile)); err != nil {
 		return err
 	}
-	return founding.WriteTrust(filepath.Join(f.out, pki.TrustFile))
+	return bootstrap.WriteTrust(filepath.Join(f.out, pki.TrustFile))
 }
 
-func (f *genesisFlags) printResult(cmd *cobra.Command, founding governance.Founding) error {
+func (f *genesisFlags) printResult(cmd *cobra.Command, bootstrap governance.BootstrapConfig) error {
 	path := filepath.Join(f.out, pki.GenesisFile)
 	digest, err := fileio.HashFile(cmd, path)
 	if err != nil {
 		return err
 	}
 	members := []exchange.Dept{}
-	for _, m := range founding.Members {
+	for _, m := range bootstrap.Members {
 		members = append(members, m.Dept)
 	}
-	return cli.ShowJSON(cmd, map[string]any{"origin": founding.Origin, "file": path, "sm3": digest, "members": members})
+	return cli.ShowJSON(cmd, map[string]any{"origin": bootstrap.Origin, "file": path, "sm3": digest,
+		"members": members})
 }

@@ -36,16 +36,16 @@ func (f *genesisFlags) fromRequests(cmd *cobra.Command, requests []string, now t
 	if err != nil {
 		return err
 	}
-	founding := governance.Founding{Origin: f.origin, At: now}
-	if founding.Baseline, err = f.readBaseline(applicants); err != nil {
+	bootstrap := governance.BootstrapConfig{Origin: f.origin, At: now}
+	if bootstrap.Baseline, err = f.readBaseline(applicants); err != nil {
 		return err
 	}
-	keys, err := f.certifyAll(cmd, &founding, applicants)
+	keys, err := f.certifyAll(cmd, &bootstrap, applicants)
 	if err != nil {
 		return err
 	}
 	defer keys.Close()
-	if err := f.write(keys, founding); err != nil {
+	if err := f.write(keys, bootstrap); err != nil {
 		return err
 	}
 	documents, err := ledgerDocuments(f.out)
@@ -64,7 +64,7 @@ func (f *genesisFlags) fromRequests(cmd *cobra.Command, requests []string, now t
 		return err
 	}
 	cli.Notef(cmd, "Confirm each request's hash and this genesis hash by telephone: %s\n", digest)
-	return f.printResult(cmd, founding)
+	return f.printResult(cmd, bootstrap)
 }
 
 func (f *genesisFlags) readApplicants(cmd *cobra.Command, requests []string, now time.Time) ([]*applicant, error) {
@@ -103,9 +103,9 @@ func (f *genesisFlags) readBaseline(applicants []*applicant) ([]byte, error) {
 	if err != nil {
 		return nil, cli.Hint(err, "start from the example: xinqiao manual config/baseline.yaml > baseline.yaml")
 	}
-	var s governance.Standing
+	var s governance.Snapshot
 	for _, a := range applicants {
-		s.Members = append(s.Members, governance.StandingMember{Department: a.Dept, Member: a.Member})
+		s.Members = append(s.Members, governance.SnapshotMember{Department: a.Dept, Member: a.Member})
 	}
 	change, err := s.NewBaseline(text)
 	return change.Content, err
@@ -113,13 +113,13 @@ func (f *genesisFlags) readBaseline(applicants []*applicant) ([]byte, error) {
 
 // certifyAll issues the certificates of the authority and the applicants, and returns the authority's keyring.
 func (f *genesisFlags) certifyAll(
-	cmd *cobra.Command, founding *governance.Founding, applicants []*applicant,
+	cmd *cobra.Command, bootstrap *governance.BootstrapConfig, applicants []*applicant,
 ) (*keyring.Keyring, error) {
 	passphrase, err := keystore.ReadPassphrase(cli.Flag(cmd, "passphrase-file"), keystore.EnvPassphrase)
 	if err != nil {
 		return nil, err
 	}
-	store, err := openCA(cmd, f.ca, f.caPassphraseFile, passphrase, founding.At)
+	store, err := openCA(cmd, f.ca, f.caPassphraseFile, passphrase, bootstrap.At)
 	if err != nil {
 		return nil, err
 	}
@@ -128,24 +128,24 @@ func (f *genesisFlags) certifyAll(
 	if err != nil {
 		return nil, cli.Errorf("open the authority's keyring: %w", err)
 	}
-	founding.Root = store.Root().DER()
-	if err := authorityCertificates(filepath.Dir(cli.Flag(cmd, "keyring")), store, keys, founding); err != nil {
+	bootstrap.Root = store.Root().DER()
+	if err := authorityCertificates(filepath.Dir(cli.Flag(cmd, "keyring")), store, keys, bootstrap); err != nil {
 		return nil, err
 	}
 	for _, a := range applicants {
 		if err := a.print(cmd); err != nil {
 			return nil, err
 		}
-		if err := f.certify(store, a, founding.At); err != nil {
+		if err := f.certify(store, a, bootstrap.At); err != nil {
 			return nil, err
 		}
-		founding.Members = append(founding.Members, a.Admission)
+		bootstrap.Members = append(bootstrap.Members, a.Admission)
 	}
 	return keys, nil
 }
 
 // authorityCertificates reads the certificates beside the authority's keyring, or issues them with the root CA.
-func authorityCertificates(dir string, store *ca.Store, keys *keyring.Keyring, to *governance.Founding) error {
+func authorityCertificates(dir string, store *ca.Store, keys *keyring.Keyring, to *governance.BootstrapConfig) error {
 	_, err := os.Stat(filepath.Join(dir, pki.SignFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		if !store.IsRoot() {

@@ -29,7 +29,7 @@ snapshot at any node, sign the change offline at the authority, then submit it a
 A signed change is bound to its snapshot. It has no effect if another change by the authority is
 recorded first.`,
 	}, newMemberList(), newMemberAdmit(), newMemberSet(), newMemberWithdraw(), newMemberRecover(),
-		newMemberWitnesses(), newMemberStanding(), newMemberMove(), newMemberInherit(), newMemberSubmit())
+		newMemberWitnesses(), newMemberSnapshot(), newMemberMove(), newMemberInherit(), newMemberSubmit())
 }
 
 func newMemberList() *cobra.Command {
@@ -38,14 +38,14 @@ func newMemberList() *cobra.Command {
 		Short:   "List the members verified by a running node",
 		Example: "  xinqiao member list --config node.yaml -o json > standing.json",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			b, err := cli.Call(cmd, admin.Standing().Raw(), admin.StandingQuery{Uses: cli.WantsJSON(cmd)})
+			b, err := cli.Call(cmd, admin.Snapshot().Raw(), admin.SnapshotQuery{Uses: cli.WantsJSON(cmd)})
 			if err != nil {
 				return err
 			}
 			if cli.WantsJSON(cmd) {
 				return cli.WriteRaw(cmd, withVersions(cmd, b))
 			}
-			s, err := governance.ReadStanding(b)
+			s, err := governance.ReadSnapshot(b)
 			if err != nil {
 				return err
 			}
@@ -54,7 +54,7 @@ func newMemberList() *cobra.Command {
 	}, cli.ConfigFlag, cli.OutputFlag)
 }
 
-func printMembers(cmd *cobra.Command, s governance.Standing) error {
+func printMembers(cmd *cobra.Command, s governance.Snapshot) error {
 	w := cli.NewColumnWriter(cmd.OutOrStdout())
 	cli.Header(cmd, w, "DEPARTMENT\tMEMBER\tCERTIFICATES\tVOTE\tRAFT\tPEER\tVERSION\tNAME")
 	state := map[bool]string{true: "in force", false: "withdrawn"}

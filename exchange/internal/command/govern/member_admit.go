@@ -57,7 +57,7 @@ func (f *admitFlags) run(cmd *cobra.Command, request string, now time.Time) erro
 	if err != nil {
 		return err
 	}
-	s, err := snapshot.Part(cmd, admin.StandingQuery{})
+	s, err := snapshot.Part(cmd, admin.SnapshotQuery{})
 	if err != nil {
 		return err
 	}
@@ -101,7 +101,7 @@ func (f *admitFlags) run(cmd *cobra.Command, request string, now time.Time) erro
 	return cli.ShowJSON(cmd, result)
 }
 
-func (f *admitFlags) check(cmd *cobra.Command, s governance.Standing, a *applicant) error {
+func (f *admitFlags) check(cmd *cobra.Command, s governance.Snapshot, a *applicant) error {
 	if f.digest != "" && !strings.EqualFold(f.digest, a.fingerprint) {
 		return cli.Exit(cli.ExitUnverified, cli.Hint(cli.Errorf("the request's hash is %s", a.fingerprint),
 			"do not use the file; ask the department to resend it, and investigate how it was delivered"))
@@ -121,7 +121,7 @@ func (f *admitFlags) check(cmd *cobra.Command, s governance.Standing, a *applica
 
 // sign issues the applicant's certificates and returns the signed change that admits it.
 func (f *admitFlags) sign(
-	cmd *cobra.Command, s governance.Standing, a *applicant, genesis []byte, now time.Time,
+	cmd *cobra.Command, s governance.Snapshot, a *applicant, genesis []byte, now time.Time,
 ) ([]byte, error) {
 	keys, passphrase, err := snapshot.OpenAuthority(cmd)
 	if err != nil {

@@ -15,13 +15,13 @@ import (
 	"xinqiao/exchange/internal/node/host"
 )
 
-func newMemberStanding() *cobra.Command {
+func newMemberSnapshot() *cobra.Command {
 	return cli.New(&cobra.Command{
 		Use:     "standing --config FILE",
 		Short:   "Export a snapshot for signing a succession",
 		Example: "  xinqiao member standing --config node.yaml > standing.json",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			b, err := cli.Call(cmd, admin.Standing().Raw(), admin.StandingQuery{Estates: true})
+			b, err := cli.Call(cmd, admin.Snapshot().Raw(), admin.SnapshotQuery{Estates: true})
 			if err != nil {
 				return err
 			}
@@ -92,7 +92,7 @@ func (f *moveFlags) run(cmd *cobra.Command, name string) error {
 	return snapshot.SignChange(cmd, s, changes...)
 }
 
-func printMove(cmd *cobra.Command, s governance.Standing, m governance.Move) error {
+func printMove(cmd *cobra.Command, s governance.Snapshot, m governance.Move) error {
 	grants, matters, err := s.Affected(m, cli.Now(cmd))
 	if err != nil {
 		return err
@@ -135,7 +135,7 @@ holder. Nothing takes effect until it is signed or published in the usual way. A
 what is missing. See xinqiao manual operate/members.`,
 		Example: "  xinqiao member inherit --config node.yaml --drafts requests",
 		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg host.Config, _ []string) error {
-			s, err := cli.CallNode(cmd.Context(), cfg, admin.Standing(), admin.StandingQuery{Estates: true})
+			s, err := cli.CallNode(cmd.Context(), cfg, admin.Snapshot(), admin.SnapshotQuery{Estates: true})
 			if err != nil {
 				return err
 			}

@@ -39,9 +39,9 @@ is ready.
 If the authority's certificate has expired, --sign-cert and --enc-cert renew it in the same file.`,
 		Example: `  xinqiao member recover --lost zhujian --lost gongan --standing minzheng.json --reason '12 月 3 日机房失火' --keyring authority/keys.xq --out recovery.xq`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			var all []governance.Standing
+			var all []governance.Snapshot
 			for _, path := range standings {
-				s, err := fileio.ParseFile(path, os.ReadFile, governance.ReadStanding)
+				s, err := fileio.ParseFile(path, os.ReadFile, governance.ReadSnapshot)
 				if err != nil {
 					return err
 				}
@@ -67,7 +67,7 @@ If the authority's certificate has expired, --sign-cert and --enc-cert renew it 
 }
 
 // signRecovery shows what is signed, and signs it.
-func (f *renewalFlags) signRecovery(cmd *cobra.Command, s governance.Standing, changes []ledger.FactChange) error {
+func (f *renewalFlags) signRecovery(cmd *cobra.Command, s governance.Snapshot, changes []ledger.FactChange) error {
 	to, out := cmd.ErrOrStderr(), cli.Flag(cmd, "out")
 	cli.Printf(cmd, to,
 		"Signing for the ledger %s: %s continues as the only voter, from Raft log index %d in term %d\n",

@@ -152,7 +152,7 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 }
 
 // appoint takes over the administrators that were named, once they may be.
-func (f *memberFlags) appoint(cmd *cobra.Command, s governance.Standing, was governance.StandingMember, next *ledger.Member) error {
+func (f *memberFlags) appoint(cmd *cobra.Command, s governance.Snapshot, was governance.SnapshotMember, next *ledger.Member) error {
 	if f.administrators == "" {
 		if f.lostSigners {
 			return cli.Usagef(cmd, "--lost-signers requires --administrators")
@@ -189,7 +189,7 @@ func (f *memberFlags) appoint(cmd *cobra.Command, s governance.Standing, was gov
 
 // certificates returns the change that sets the certificates that were named. It
 // leaves out the earlier ones, except for --keep: a department renews its own by xinqiao renew.
-func (f *memberFlags) certificates(cmd *cobra.Command, was governance.StandingMember) (*ledger.FactChange, error) {
+func (f *memberFlags) certificates(cmd *cobra.Command, was governance.SnapshotMember) (*ledger.FactChange, error) {
 	if f.signCert == "" && f.encCert == "" && len(f.keep) == 0 {
 		return nil, nil
 	}
@@ -227,7 +227,7 @@ func readPair(dept exchange.Dept, signFile, encFile string, now time.Time) (pair
 }
 
 // warnOfQuorum warns of an admission that enlarges the cosigning quorum before the new node runs.
-func warnOfQuorum(cmd *cobra.Command, s governance.Standing, pending bool) {
+func warnOfQuorum(cmd *cobra.Command, s governance.Snapshot, pending bool) {
 	if !pending && s.NamedWitnesses() == nil {
 		cli.Notef(cmd, "WARNING: the department counts towards the cosigning quorum before its node runs. "+
 			"To avoid that, set its certificates in this change.\n")
@@ -236,7 +236,7 @@ func warnOfQuorum(cmd *cobra.Command, s governance.Standing, pending bool) {
 
 // votersAfter refuses a change that leaves too few or too many voters, and warns
 // of a number that gains nothing.
-func votersAfter(cmd *cobra.Command, s governance.Standing, dept exchange.Dept, votes bool) error {
+func votersAfter(cmd *cobra.Command, s governance.Snapshot, dept exchange.Dept, votes bool) error {
 	if named := s.NamedWitnesses(); votes && named != nil && !slices.Contains(named, dept) {
 		return cli.Hint(cli.Errorf("%s is not a witness, so it cannot vote", dept),
 			"name it first with xinqiao member witnesses")

@@ -303,12 +303,12 @@ func (f *issueFlags) renew(cmd *cobra.Command, early bool, now time.Time) error 
 	if err := f.issue(cmd, o, keys, now); err != nil {
 		return err
 	}
-	f.tellOverlap(cmd, current)
+	f.printOverlap(cmd, current)
 	return wrote(cmd, filepath.Join(f.out, pki.SignFile), filepath.Join(f.out, pki.EncFile))
 }
 
-// tellOverlap says how long the old certificates hold and what has to happen by then.
-func (f *issueFlags) tellOverlap(cmd *cobra.Command, old []cert.Entry) {
+// printOverlap says how long the old certificates hold and what has to happen by then.
+func (f *issueFlags) printOverlap(cmd *cobra.Command, old []cert.Entry) {
 	cli.Notef(cmd, "renewed: %s and %s in %s are valid from now\n", pki.SignFile, pki.EncFile, f.out)
 	end := old[0].Until
 	for _, e := range old {

@@ -70,12 +70,12 @@ func (f *revokeFlags) run(cmd *cobra.Command, now time.Time) error {
 	if err != nil {
 		return err
 	}
-	f.tellNext(cmd, o, list)
+	f.printNextSteps(cmd, o, list)
 	return wrote(cmd, filepath.Join(f.ca, ca.CRLFile))
 }
 
-// tellNext says what a revocation does not do by itself.
-func (f *revokeFlags) tellNext(cmd *cobra.Command, o *ca.Store, list *cert.Revocations) {
+// printNextSteps says what a revocation does not do by itself.
+func (f *revokeFlags) printNextSteps(cmd *cobra.Command, o *ca.Store, list *cert.Revocations) {
 	cli.Notef(cmd, "wrote %s: list %d, %d revoked, the next is due by %s\n",
 		filepath.Join(f.ca, ca.CRLFile), list.Number, len(list.List), cli.LocalTime(list.NextUpdate))
 	cli.Notef(cmd, "next:\n")

@@ -38,15 +38,15 @@ needs a decision; see xinqiao manual operate/upgrade.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			end := time.Now().Add(wait)
 			up := wait == 0 || starts(cmd.Context(), path, end)
-			found, failed := look(cmd.Context(), path)
+			found, failed := runChecks(cmd.Context(), path)
 			for failed > 0 && time.Now().Before(end) && cmd.Context().Err() == nil {
 				time.Sleep(min(time.Second, time.Until(end)))
-				found, failed = look(cmd.Context(), path)
+				found, failed = runChecks(cmd.Context(), path)
 			}
 			if !up {
 				found, failed = append(found, maintain.Finding{Check: "node", State: maintain.FindingFail, Reason: maintain.ReasonNotRunning, Value: path}), failed+1
 			}
-			if err := sayFindings(cmd, found); err != nil {
+			if err := printFindings(cmd, found); err != nil {
 				return err
 			}
 			if failed == 0 {
@@ -72,8 +72,8 @@ func starts(ctx context.Context, path string, end time.Time) bool {
 	return err == nil
 }
 
-// look has everything looked at once, and counts what fails.
-func look(ctx context.Context, path string) (found []maintain.Finding, failed int) {
+// runChecks has everything looked at once, and counts what fails.
+func runChecks(ctx context.Context, path string) (found []maintain.Finding, failed int) {
 	found = maintain.Doctor(ctx, path, host.Options{Log: slog.New(slog.DiscardHandler), Clock: cli.Clock(ctx)})
 	return found, len(cli.Filter(found, func(f maintain.Finding) bool { return f.State == maintain.FindingFail }))
 }
@@ -85,7 +85,7 @@ type explained struct {
 	Do  string `json:"do,omitempty"`
 }
 
-func sayFindings(cmd *cobra.Command, found []maintain.Finding) error {
+func printFindings(cmd *cobra.Command, found []maintain.Finding) error {
 	language, asJSON := cli.LocaleOf(cmd).Content(), cli.WantsJSON(cmd)
 	rows := make([]explained, 0, len(found))
 	for _, f := range found {

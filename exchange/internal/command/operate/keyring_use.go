@@ -75,14 +75,14 @@ func findKeyUse(cmd *cobra.Command, k *keyring.Keyring, path string, certs []str
 		_ = use.addCertificate(filepath.Join(dir, name)) // without them, the state is unknown
 	}
 	if cli.Flag(cmd, "standing") != "" {
-		return use, use.addStanding(cmd)
+		return use, use.addSnapshot(cmd)
 	}
 	return use, nil
 }
 
-// addStanding adds the sharing authority's signing key on the ledger. A snapshot does not name the encryption key, so
+// addSnapshot adds the sharing authority's signing key on the ledger. A snapshot does not name the encryption key, so
 // it settles the question only when the ledger has the certificates that were found.
-func (u *keyUse) addStanding(cmd *cobra.Command) error {
+func (u *keyUse) addSnapshot(cmd *cobra.Command) error {
 	s, err := snapshot.Read(cmd)
 	if err != nil {
 		return err

@@ -27,14 +27,14 @@ invalid: stored responses are no longer served, and materials must be reissued.`
 			if err != nil || cli.WantsJSON(cmd) {
 				return err
 			}
-			return sayRenewed(cmd, r)
+			return printRenewed(cmd, r)
 		},
 	}, cli.ConfigFlag, cli.OutputFlag)
 	cmd.Flags().BoolVar(&forget, "forget", false, "invalidate the previous certificates after a key loss")
 	return cmd
 }
 
-func sayRenewed(cmd *cobra.Command, r admin.Renewed) error {
+func printRenewed(cmd *cobra.Command, r admin.Renewed) error {
 	state := cli.Sprintf(cmd, "in force")
 	if !r.Changed {
 		state = cli.Sprintf(cmd, "the ledger holds the configured certificates already, or newer ones")

@@ -66,11 +66,11 @@ It reports the time taken and the data missing from the backup, then removes the
 				return tryBackup(cmd, req, options)
 			}
 			done, err := maintain.Restore(cmd.Context(), req, options)
-			sayPlaced(cmd, done)
+			printPlaced(cmd, done)
 			if err != nil {
 				return restoreError(err)
 			}
-			return sayRestored(cmd, req.Config, done)
+			return printRestored(cmd, req.Config, done)
 		},
 	}, cli.OutputFlag)
 	cli.RequiredString(cmd, &req.Config, "config", "node configuration file; restored from the backup if missing")
@@ -106,12 +106,12 @@ func tryBackup(cmd *cobra.Command, req maintain.RestoreRequest, o host.Options) 
 	if err != nil {
 		return restoreError(err)
 	}
-	sayMissing(cmd, done)
+	printMissing(cmd, done)
 	tried := triedBackup{Restored: done, Seconds: time.Since(began).Seconds()}
 	if err := maintain.RecordRestoreTest(cfg, began); err != nil {
 		cli.Notef(cmd, "warning: xinqiao assess will not show this test: %v\n", err)
 	}
-	now, err := cli.CallNode(cmd.Context(), cfg, admin.Standing(), admin.StandingQuery{})
+	now, err := cli.CallNode(cmd.Context(), cfg, admin.Snapshot(), admin.SnapshotQuery{})
 	if err != nil {
 		cli.Notef(cmd, "the node is not running, so the backup cannot be compared with its current state\n")
 	} else {
@@ -181,8 +181,8 @@ func restoreError(err error) error {
 			"backups never contain the passphrase; put it at the configured location and retry"))
 }
 
-// sayPlaced lists what was done beside the data directory, also when the rest failed.
-func sayPlaced(cmd *cobra.Command, r maintain.Restored) {
+// printPlaced lists what was done beside the data directory, also when the rest failed.
+func printPlaced(cmd *cobra.Command, r maintain.Restored) {
 	if len(r.Placed) > 0 {
 		cli.Notef(cmd, "restored missing files: %s\n", strings.Join(r.Placed, ", "))
 	}
@@ -192,7 +192,7 @@ func sayPlaced(cmd *cobra.Command, r maintain.Restored) {
 	if len(r.Differs) > 0 {
 		cli.Notef(cmd, "kept existing files that differ from the backup: %s\n", strings.Join(r.Differs, ", "))
 	}
-	sayMissing(cmd, r)
+	printMissing(cmd, r)
 	if len(r.MissingExports) > 0 {
 		cli.Notef(cmd, "backups contain no source data; put back or export again these files, each .sm3 file last:\n")
 		cli.Notef(cmd, "  %s\n", strings.Join(r.MissingExports, "\n  "))
@@ -200,14 +200,14 @@ func sayPlaced(cmd *cobra.Command, r maintain.Restored) {
 	}
 }
 
-func sayMissing(cmd *cobra.Command, r maintain.Restored) {
+func printMissing(cmd *cobra.Command, r maintain.Restored) {
 	if len(r.MissingFiles) > 0 {
 		cli.Notef(cmd, "the node needs these files, which the backup lacks; provide them before you start it:\n")
 		cli.Notef(cmd, "  %s\n", strings.Join(r.MissingFiles, "\n  "))
 	}
 }
 
-func sayRestored(cmd *cobra.Command, config string, r maintain.Restored) error {
+func printRestored(cmd *cobra.Command, config string, r maintain.Restored) error {
 	err := cli.Show(cmd, r, func(w io.Writer) {
 		cli.Printf(cmd, w, "%s restored as of %s: %d entries until %s\n", r.Department, cli.LocalTimestamp(r.At),
 			r.Entries, cli.LocalTimestamp(r.Until))

@@ -63,8 +63,8 @@ func (f *standbyFlags) run(cmd *cobra.Command, cfg host.Config, _ []string) erro
 	} else if pair.Active != pair.This.Host {
 		return cli.Hint(ledger.ErrFenced, "run the command on the active host; see xinqiao standby status")
 	}
-	raw, err := snapshot.Fetch(cmd.Context(), cfg, admin.StandingQuery{})
-	s, readErr := governance.ReadStanding(raw)
+	raw, err := snapshot.Fetch(cmd.Context(), cfg, admin.SnapshotQuery{})
+	s, readErr := governance.ReadSnapshot(raw)
 	if err := cmp.Or(err, readErr); err != nil {
 		return err
 	}

@@ -30,7 +30,7 @@ func newCatalogueCommand() *cobra.Command {
 publishes its department's catalogue file. The sharing authority reviews it within two working
 days. An item it objects to is disabled on every node until a higher version is published.`,
 	}
-	cmd.AddCommand(newCatalogueCheck(), newCataloguePublish(), newCatalogueList(), newCatalogueShow(), newCatalogueSchema(), newCatalogueStanding(), newCatalogueReview())
+	cmd.AddCommand(newCatalogueCheck(), newCataloguePublish(), newCatalogueList(), newCatalogueShow(), newCatalogueSchema(), newCatalogueSnapshot(), newCatalogueReview())
 	return cli.Parent(cmd, newCatalogueExport(), newCatalogueImport())
 }
 
@@ -62,7 +62,7 @@ list the rules, grants and matters that publishing the file would break.`,
 // checkAgainstLedger refuses items that are to replace another content under the same version, or an older one. It
 // notes what the items would break.
 func checkAgainstLedger(cmd *cobra.Command, items []exchange.CatalogueItem) error {
-	s, err := snapshot.Part(cmd, admin.StandingQuery{Catalogue: true, Uses: true})
+	s, err := snapshot.Part(cmd, admin.SnapshotQuery{Catalogue: true, Uses: true})
 	if err != nil {
 		return err
 	}
@@ -91,7 +91,7 @@ func newCatalogueList() *cobra.Command {
 		Example: `  xinqiao catalogue list --config node.yaml
   xinqiao catalogue list minzheng --standing standing.json --late`,
 		Args: cobra.MaximumNArgs(1),
-		RunE: cli.With(snapshot.Catalogue, func(cmd *cobra.Command, s governance.Standing, args []string) error {
+		RunE: cli.With(snapshot.Catalogue, func(cmd *cobra.Command, s governance.Snapshot, args []string) error {
 			list := cli.Filter(s.Catalogue.Items, func(e governance.CatalogueEntry) bool {
 				return (len(args) == 0 || string(e.Holder) == args[0]) && (!late || e.Late > 0) &&
 					(!disputed || len(e.Rivals) > 0)
@@ -136,9 +136,9 @@ func rivalsOf(cmd *cobra.Command, e governance.CatalogueEntry) (lines []string) 
 	return lines
 }
 
-// tellRivals tells whoever reviews a department's catalogue which of its items, but for the one
+// printRivals tells whoever reviews a department's catalogue which of its items, but for the one
 // objected to, is about data of which somebody else is said to be the source.
-func tellRivals(cmd *cobra.Command, items []governance.CatalogueEntry, dept exchange.Dept, objected exchange.Item) {
+func printRivals(cmd *cobra.Command, items []governance.CatalogueEntry, dept exchange.Dept, objected exchange.Item) {
 	for _, e := range items {
 		if e.Holder != dept || e.Item == objected {
 			continue
@@ -268,9 +268,9 @@ func cited(b exchange.LegalBasis) string {
 	return strings.Join([]string{b.Title, b.Article, b.Number}, " ")
 }
 
-func newCatalogueStanding() *cobra.Command {
-	return newStanding("Export a snapshot for offline catalogue review", "catalogue",
-		admin.StandingQuery{Catalogue: true})
+func newCatalogueSnapshot() *cobra.Command {
+	return newSnapshot("Export a snapshot for offline catalogue review", "catalogue",
+		admin.SnapshotQuery{Catalogue: true})
 }
 
 func newCatalogueReview() *cobra.Command {
@@ -289,7 +289,7 @@ members.`,
   xinqiao catalogue review minzheng --object civil/marriage-record --text "the law cited is about something else" --article "809-14" \
     --standing standing.json --keyring authority/keys.xq --out order.xq`,
 		Args: cli.ExactArgs(1),
-		RunE: cli.With(snapshot.Catalogue, func(cmd *cobra.Command, s governance.Standing, args []string) error {
+		RunE: cli.With(snapshot.Catalogue, func(cmd *cobra.Command, s governance.Snapshot, args []string) error {
 			var objections []catalogue.Objection
 			var lifted []exchange.Item
 			if object != "" {
@@ -303,7 +303,7 @@ members.`,
 			if err != nil {
 				return err
 			}
-			tellRivals(cmd, s.Catalogue.Items, exchange.Dept(args[0]), exchange.Item(object))
+			printRivals(cmd, s.Catalogue.Items, exchange.Dept(args[0]), exchange.Item(object))
 			return snapshot.SignChange(cmd, s, change)
 		}),
 	}, snapshot.ChangeFlags)
@@ -347,7 +347,7 @@ source refers to.`,
 
 // noteCatalogueBreakage lists what publishing a department's items breaks.
 func noteCatalogueBreakage(cmd *cobra.Command, cfg host.Config, items []exchange.CatalogueItem) error {
-	s, err := cli.CallNode(cmd.Context(), cfg, admin.Standing(), admin.StandingQuery{Rules: true, Uses: true})
+	s, err := cli.CallNode(cmd.Context(), cfg, admin.Snapshot(), admin.SnapshotQuery{Rules: true, Uses: true})
 	if err != nil {
 		return err
 	}

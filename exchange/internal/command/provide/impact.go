@@ -15,7 +15,7 @@ import (
 )
 
 // noteBreakage lists what a change would break, before it is signed or published.
-func noteBreakage(cmd *cobra.Command, s governance.Standing, check impact.Check) error {
+func noteBreakage(cmd *cobra.Command, s governance.Snapshot, check impact.Check) error {
 	if s.Uses == nil {
 		cli.Notef(cmd,
 			"What this would break was not checked: that needs a running node, or a new snapshot from one.\n")
@@ -35,7 +35,7 @@ func noteBreakage(cmd *cobra.Command, s governance.Standing, check impact.Check)
 
 // noteMissingRules warns that a grant is of no use yet. The grant is made, so a failed check is only noted.
 func noteMissingRules(cmd *cobra.Command, share governance.ShareInfo) {
-	s, err := snapshot.Part(cmd, admin.StandingQuery{Rules: true, Uses: true})
+	s, err := snapshot.Part(cmd, admin.SnapshotQuery{Rules: true, Uses: true})
 	if err != nil {
 		cli.Notef(cmd, "Whether a rule admits the requester was not checked: %s\n", cli.LocaleOf(cmd).Translate(err))
 		return

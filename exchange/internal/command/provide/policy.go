@@ -38,7 +38,7 @@ baseline come from --standing, the running node or the genesis file. Only publis
 replay need a running node.`,
 	}, rulesFlags)
 	return cli.Parent(cmd, newPolicyCheck(), newPolicyExplain(), newPolicyWho(), newPolicyDiff(), newPolicyReplay(),
-		newPolicySign(), newPolicyPublish(), newPolicyStanding(), newPolicyBaseline(), newPolicyProfile())
+		newPolicySign(), newPolicyPublish(), newPolicySnapshot(), newPolicyBaseline(), newPolicyProfile())
 }
 
 func rulesFlags(cmd *cobra.Command) {
@@ -117,7 +117,7 @@ func newPolicyExplain() *cobra.Command {
 			said := map[string]string{}
 			for _, r := range book.Rules {
 				if what == "" || what == r.ID {
-					said[r.ID] = rule.Paraphrase(r, book.Words, language)
+					said[r.ID] = rule.Paraphrase(r, book.Vocabulary, language)
 				}
 			}
 			if len(said) == 0 && what != "" {
@@ -274,9 +274,9 @@ Without --keyring and --out, this is only a preview.`,
 	})
 }
 
-func previewBaseline(cmd *cobra.Command, s governance.Standing, content []byte) error {
+func previewBaseline(cmd *cobra.Command, s governance.Snapshot, content []byte) error {
 	var book governance.RuleBook
-	s.Rules = &governance.RuleStanding{Baseline: content}
+	s.Rules = &governance.RuleSnapshot{Baseline: content}
 	if err := book.LoadBaseline(exchange.Authority, s); err != nil {
 		return err
 	}

@@ -85,7 +85,7 @@ func printReplayed(cmd *cobra.Command, r admin.Replayed) error {
 	}
 	cli.Printf(cmd, out, "%d decisions re-evaluated, %d would change\n", r.Decisions, len(r.Flips))
 	for _, gap := range slices.Sorted(maps.Keys(r.Unjudged)) {
-		cli.Printf(cmd, out, "%d cannot be re-evaluated: %s\n", r.Unjudged[gap], gap.Says())
+		cli.Printf(cmd, out, "%d cannot be re-evaluated: %s\n", r.Unjudged[gap], gap.Describe())
 	}
 	return nil
 }

@@ -23,13 +23,13 @@ import (
 	"xinqiao/policy/rule"
 )
 
-func newPolicyStanding() *cobra.Command {
+func newPolicySnapshot() *cobra.Command {
 	return &cobra.Command{
 		Use:     "standing --config FILE",
 		Short:   "Export a snapshot for signing rules offline",
 		Example: "  xinqiao policy standing --config node.yaml > standing.json",
 		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg host.Config, _ []string) error {
-			b, err := snapshot.Fetch(cmd.Context(), cfg, admin.StandingQuery{Rules: true, Uses: true})
+			b, err := snapshot.Fetch(cmd.Context(), cfg, admin.SnapshotQuery{Rules: true, Uses: true})
 			if err != nil {
 				return err
 			}
@@ -203,7 +203,7 @@ func (w *signingFlags) checkRevived(cmd *cobra.Command, s *governance.Signing) e
 
 // checkRules is everything that policy check and policy sign require of the rules in dir, or in the configured
 // directory. It returns what they permit and what waits for a signature, and notes what that would break.
-func checkRules(cmd *cobra.Command, cfg host.Config, dir string, s governance.Standing, until time.Time) (
+func checkRules(cmd *cobra.Command, cfg host.Config, dir string, s governance.Snapshot, until time.Time) (
 	book governance.RuleBook, can []rule.Access, waiting []governance.Signing, err error) {
 	dir = cmp.Or(dir, cfg.Rules)
 	if book, can, err = snapshot.Permits(cfg, dir, s); err != nil { // its examples hold, and both judges agree
@@ -291,7 +291,7 @@ func showRules(cmd *cobra.Command, to io.Writer, next governance.Signing, book g
 		shown = all.Rules
 	}
 	for _, r := range shown {
-		fmt.Fprintln(to, rule.Paraphrase(r, book.Words, string(cli.LocaleOf(cmd).Content())))
+		fmt.Fprintln(to, rule.Paraphrase(r, book.Vocabulary, string(cli.LocaleOf(cmd).Content())))
 	}
 	noteUnchanged(cmd, to, len(next.Files)-len(shown))
 	cli.Printf(cmd, to, "-- what changes\n")

@@ -79,13 +79,13 @@ roster.tickets, which contains the names, to the second signer and the node too.
 				return cli.Advise(err,
 					cli.On(authority.ErrRoster, cli.ExitFailed, "fix the operators list in the node's configuration"))
 			}
-			saySuspended(cmd, cfg, s, reinstate)
+			printSuspended(cmd, cfg, s, reinstate)
 			if next == nil {
 				cli.Notef(cmd, "Nothing to sign: the operators match the signed roster.\n")
 				return nil
 			}
 			showVersion(cmd, cmd.OutOrStdout(), next.Signing)
-			sayRoster(cmd, cmd.OutOrStdout(), next.Change)
+			printRosterChange(cmd, cmd.OutOrStdout(), next.Change)
 			noteLimits(cmd, governance.NearLimits(next.Files))
 			if err := noteBreakage(cmd, s, impact.Roster(cfg.Department, next.Staffed)); err != nil {
 				return err
@@ -103,8 +103,8 @@ roster.tickets, which contains the names, to the second signer and the node too.
 	return cmd
 }
 
-// saySuspended names those who stay suspended.
-func saySuspended(cmd *cobra.Command, cfg host.Config, s governance.Standing, reinstate []string) {
+// printSuspended names those who stay suspended.
+func printSuspended(cmd *cobra.Command, cfg host.Config, s governance.Snapshot, reinstate []string) {
 	staff, _ := governance.ReadStaff(gm.Emmansun(), cfg.Rules, s) // the roster was made from it
 	unnamed := map[exchange.Operator]bool{}
 	for _, o := range cfg.Operators {
@@ -118,7 +118,7 @@ func saySuspended(cmd *cobra.Command, cfg host.Config, s governance.Standing, re
 	}
 }
 
-func sayRoster(cmd *cobra.Command, w io.Writer, c governance.RosterChange) {
+func printRosterChange(cmd *cobra.Command, w io.Writer, c governance.RosterChange) {
 	say := func(sign string, p governance.Listed, note string) {
 		fmt.Fprintf(w, "%s %s: %s%s\n", sign, p.ID, duties(p), note)
 	}

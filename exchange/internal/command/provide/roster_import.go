@@ -75,7 +75,7 @@ func (f *rosterImport) run(cmd *cobra.Command, path string) error {
 		return err
 	}
 	member := s.Member(cfg.Department)
-	f.Roles = book.Words.Roles
+	f.Roles = book.Vocabulary.Roles
 	f.Department = []string{string(cfg.Department), member.Name, member.NameEN}
 	data, err := tableinput.Read(cmd, path)
 	if err != nil {

@@ -35,7 +35,7 @@ Each step is recorded in the ledger and sets the next deadline in working days. 
 authority signs its steps offline (--standing, --keyring, --out) for submission with xinqiao
 member submit.`,
 	}
-	cmd.AddCommand(newShareList(), newShareShow(), newShareStanding())
+	cmd.AddCommand(newShareList(), newShareShow(), newShareSnapshot())
 	for _, s := range shareSteps() {
 		cmd.AddCommand(newShareStep(s))
 	}
@@ -51,19 +51,19 @@ func listShares(cmd *cobra.Command) ([]governance.ShareInfo, error) {
 	return s.Shares.Shares(cli.Now(cmd))
 }
 
-func newShareStanding() *cobra.Command {
-	return newStanding("Export a snapshot for handling share requests offline", "share",
-		admin.StandingQuery{Shares: true})
+func newShareSnapshot() *cobra.Command {
+	return newSnapshot("Export a snapshot for handling share requests offline", "share",
+		admin.SnapshotQuery{Shares: true})
 }
 
-// newStanding returns the command, under another, that prints a part of the standing.
-func newStanding(short, under string, part admin.StandingQuery) *cobra.Command {
+// newSnapshot returns the command, under another, that prints a part of the snapshot.
+func newSnapshot(short, under string, part admin.SnapshotQuery) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "standing --config FILE",
 		Short:   short,
 		Example: "  xinqiao " + under + " standing --config node.yaml > standing.json",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			b, err := cli.Call(cmd, admin.Standing().Raw(), part)
+			b, err := cli.Call(cmd, admin.Snapshot().Raw(), part)
 			if err != nil {
 				return err
 			}

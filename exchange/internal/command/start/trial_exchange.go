@@ -69,7 +69,7 @@ func readTrialItem(cmd *cobra.Command, t *trial.Trial, name string) (item trialI
 		return item, err
 	}
 	var names []string
-	for _, entry := range book.Words.Items {
+	for _, entry := range book.Vocabulary.Items {
 		if names = append(names, string(entry.Item)); string(entry.Item) == name {
 			item.CatalogueItem = entry
 		}

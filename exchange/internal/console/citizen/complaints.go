@@ -17,8 +17,8 @@ type Complaints interface {
 	Answer(officer, id string, upheld bool, text string) error
 }
 
-// Questions is an optional part of Complaints. A question appears among the other department's Complaints.
-type Questions interface {
+// questions is an optional part of Complaints. A question appears among the other department's Complaints.
+type questions interface {
 	Ask(id string, to exchange.Dept, text string) error
 }
 
@@ -60,7 +60,7 @@ func (c *pages) complaintPage(r *web.Request) (err error) {
 func (c *pages) answerComplaint(r *web.Request) error {
 	id := r.PathValue("id")
 	asks := r.Form.Get("do") == "ask" || !r.Form.Has("do") && r.Form.Get("to") != ""
-	if questions, ok := c.Complaints.(Questions); ok && asks {
+	if questions, ok := c.Complaints.(questions); ok && asks {
 		if r.Form.Get("to") == "" {
 			return web.Invalid("to", "form.required")
 		}

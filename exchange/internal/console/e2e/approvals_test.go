@@ -147,9 +147,9 @@ func (w world) edit(name, old, text string) {
 	}
 }
 
-func (w world) standing() governance.Standing {
+func (w world) standing() governance.Snapshot {
 	w.t.Helper()
-	s, err := w.Nodes[demodata.Minzheng].Components().Publisher.RuleStanding(w.t.Context())
+	s, err := w.Nodes[demodata.Minzheng].Components().Publisher.RuleSnapshot(w.t.Context())
 	if err != nil {
 		w.t.Fatal(err)
 	}

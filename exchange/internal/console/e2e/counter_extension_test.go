@@ -91,12 +91,12 @@ func (w workbench) replaceAdministrators(dept exchange.Dept) (restore func()) {
 	passphrase := must(os.ReadFile(filepath.Join(w.Dir, "authority", "passphrase")))
 	keys := must(keyring.Open(filepath.Join(w.Dir, "authority", "keys.xq"), passphrase, gm.Emmansun()))
 	set := func(m ledger.Member) {
-		standing := must(at.Components().Cluster.Standing(ctx))
-		must(at.Components().Cluster.Submit(ctx, must(standing.Order(gm.Emmansun(), keys, w.Now(),
-			standing.Member(dept).Become(m)))))
+		snapshot := must(at.Components().Cluster.Snapshot(ctx))
+		must(at.Components().Cluster.Submit(ctx, must(snapshot.Order(gm.Emmansun(), keys, w.Now(),
+			snapshot.Member(dept).Become(m)))))
 		w.Sync(w.t, w.Running()...)
 	}
-	before := must(at.Components().Cluster.Standing(ctx)).ActiveMembers()[dept]
+	before := must(at.Components().Cluster.Snapshot(ctx)).ActiveMembers()[dept]
 	next := before
 	next.Administrators = slices.Clone(before.Administrators)
 	for i := range next.Administrators {

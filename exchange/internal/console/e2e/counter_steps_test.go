@@ -42,7 +42,7 @@ func (w world) enrolClerks() {
 		}
 		config := strings.Replace(string(must(os.ReadFile(site.Config))), "\noperators:\n", entries, 1)
 		must(0, os.WriteFile(site.Config, []byte(config), 0o600))
-		must(0, site.SignRoster(nil, governance.Standing{Origin: w.Origin, Rules: &governance.RuleStanding{}},
+		must(0, site.SignRoster(nil, governance.Snapshot{Origin: w.Origin, Rules: &governance.RuleSnapshot{}},
 			time.Now()))
 	}
 }

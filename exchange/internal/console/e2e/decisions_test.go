@@ -98,9 +98,9 @@ func addNightShift(w world) {
 	text, readErr := os.ReadFile(site.Config)
 	changed := strings.Replace(string(text), "operators:\n",
 		"operators:\n- {id: night-1, role: case_handler}\n- {id: night-2, role: case_handler}\n", 1)
-	standing, err := governance.FoundingStanding(w.Config(w.t, demodata.Zhujian).Genesis)
+	snapshot, err := governance.GenesisSnapshot(w.Config(w.t, demodata.Zhujian).Genesis)
 	if err := errors.Join(readErr, err, os.WriteFile(site.Config, []byte(changed), 0o600),
-		site.SignRoster(nil, standing, time.Now())); err != nil {
+		site.SignRoster(nil, snapshot, time.Now())); err != nil {
 		w.t.Fatal(err)
 	}
 }

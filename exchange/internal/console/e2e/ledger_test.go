@@ -40,7 +40,7 @@ func newTraffic(w world) traffic {
 			Case:     "000417",
 			Purposes: []exchange.Purpose{demodata.StoryPurpose}, NotAfter: time.Now().Add(72 * time.Hour), MaxReads: 5,
 			Views: []exchange.ItemView{{Item: demodata.MarriageRecord, View: view}}},
-		Channel: "window", Officers: []exchange.Operator{clerk, "op-0502"}, Notice: demo.Told(),
+		Channel: "window", Officers: []exchange.Operator{clerk, "op-0502"}, Notice: demo.ShownNotice(),
 		Evidence: demo.NewScan()})
 	if err != nil {
 		w.t.Fatal(err)

@@ -94,8 +94,8 @@ func (w workbench) offerMatch() {
 	w.editFile(filepath.Join(w.Config(w.t, demodata.Zhujian).Rules, "restrictions.yaml"), "\nlimit:",
 		"\nrolls: ["+matchItem+"]\nlimit:")
 	for _, dept := range []exchange.Dept{demodata.Minzheng, demodata.Zhujian} {
-		standing := must(admin.Standing().Call(ctx, w.Admin(w.t, dept), admin.StandingQuery{Rules: true}))
-		must(0, w.Site(dept).SignRules(standing, w.Now()))
+		snapshot := must(admin.Snapshot().Call(ctx, w.Admin(w.t, dept), admin.SnapshotQuery{Rules: true}))
+		must(0, w.Site(dept).SignRules(snapshot, w.Now()))
 		must(admin.PublishRules().Call(ctx, w.Admin(w.t, dept), admin.None{}))
 	}
 

@@ -77,7 +77,7 @@ func newCity(t *testing.T) *city {
 			fmt.Sprintf("\noperators:\n- {id: %s, role: case_handler, key: %[1]s}\n", name), 1)
 	}
 	c.check(os.WriteFile(centre.Config, []byte(config), 0o600))
-	c.check(centre.SignRoster(nil, governance.Standing{Origin: c.Origin, Rules: &governance.RuleStanding{}},
+	c.check(centre.SignRoster(nil, governance.Snapshot{Origin: c.Origin, Rules: &governance.RuleSnapshot{}},
 		time.Now()))
 	c.Start(t, c.All()...)
 	c.Ready(t)
@@ -153,8 +153,8 @@ func (c *city) trustProvider() {
 	keys := must(keyring.Open(filepath.Join(c.Dir, "authority", "keys.xq"),
 		must(os.ReadFile(filepath.Join(c.Dir, "authority", "passphrase"))), engine))
 	defer keys.Close()
-	standing := must(admin.Standing().Call(ctx, centre, admin.StandingQuery{}))
-	order := must(standing.Order(engine, keys, time.Now(), must(standing.NewBaseline([]byte(text)))))
+	snapshot := must(admin.Snapshot().Call(ctx, centre, admin.SnapshotQuery{}))
+	order := must(snapshot.Order(engine, keys, time.Now(), must(snapshot.NewBaseline([]byte(text)))))
 	must(admin.SubmitOrder().Call(ctx, centre, order))
 	c.Sync(c.t, c.All()...)
 }

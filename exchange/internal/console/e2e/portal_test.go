@@ -110,7 +110,7 @@ func counterConsent() (channel string, officers []exchange.Operator, evidence []
 
 func (c *city) withdrawConsent(b *tab) {
 	const number = "ZJ-2026-0417"
-	form := exchange.ConsentForm{Notice: demo.Told(), Covered: exchange.Covered{Provider: demodata.Minzheng,
+	form := exchange.ConsentForm{Notice: demo.ShownNotice(), Covered: exchange.Covered{Provider: demodata.Minzheng,
 		Subject: demo.Wife(), Matter: demo.StoryMatter, Case: number,
 		Purposes: []exchange.Purpose{demodata.StoryPurpose},
 		NotAfter: time.Now().Add(72 * time.Hour), MaxReads: 5, Views: []exchange.ItemView{

@@ -56,11 +56,11 @@ func Area(d Deps) *web.Area {
 // A clerk is one request of an operator who is serving.
 type clerk struct {
 	*web.Request
-	id      exchange.Operator
-	desk    counter.Desk
-	words   rule.Vocabulary
-	backend Backend
-	service *match.Service
+	id         exchange.Operator
+	desk       counter.Desk
+	vocabulary rule.Vocabulary
+	backend    Backend
+	service    *match.Service
 }
 
 func (d Deps) clerkOf(r *web.Request) (c clerk, err error) {
@@ -68,7 +68,7 @@ func (d Deps) clerkOf(r *web.Request) (c clerk, err error) {
 	if c.desk, err = d.Backend.Desk(r.Context(), c.id, r.Lang); err != nil {
 		return c, err
 	}
-	c.words, err = c.desk.Vocabulary(r.Context())
+	c.vocabulary, err = c.desk.Vocabulary(r.Context())
 	return c, err
 }
 
@@ -112,7 +112,7 @@ func (r clerk) isOfficerOf(m matches.Match) bool {
 // rules returns those that open the wanted items to the clerk.
 func (r clerk) rules(wanted func(exchange.CatalogueItem) bool) ([]counter.DutyRule, error) {
 	var items []exchange.CatalogueItem
-	for _, item := range r.words.Items {
+	for _, item := range r.vocabulary.Items {
 		if wanted(item) {
 			items = append(items, item)
 		}
@@ -122,13 +122,13 @@ func (r clerk) rules(wanted func(exchange.CatalogueItem) bool) ([]counter.DutyRu
 
 // item returns a catalogue item. One that is no longer published has its code as its title.
 func (r clerk) item(holder exchange.Dept, code exchange.Item) exchange.CatalogueItem {
-	i := slices.IndexFunc(r.words.Items, func(c exchange.CatalogueItem) bool {
+	i := slices.IndexFunc(r.vocabulary.Items, func(c exchange.CatalogueItem) bool {
 		return c.Holder == holder && c.Item == code
 	})
 	if i < 0 {
 		return exchange.CatalogueItem{Title: string(code), TitleEN: string(code)}
 	}
-	return r.words.Items[i]
+	return r.vocabulary.Items[i]
 }
 
 func (r clerk) title(c exchange.CatalogueItem) string { return r.Either(c.Title, c.TitleEN) }

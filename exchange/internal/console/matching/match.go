@@ -53,7 +53,7 @@ type matchView struct {
 }
 
 func (r clerk) show(m ownMatch) (err error) {
-	v := matchView{ownMatch: m, Matter: termsOf(r, r.words.Matters, m.Form.Matter)}
+	v := matchView{ownMatch: m, Matter: termsOf(r, r.vocabulary.Matters, m.Form.Matter)}
 	for _, warning := range m.Warnings {
 		v.Doubts = append(v.Doubts, r.backend.Translate(warning.Key))
 	}
@@ -89,7 +89,7 @@ func (r clerk) sign(m ownMatch) error {
 		return r.Redirect(m.Address)
 	}
 	at := r.Clock().Truncate(time.Second)
-	names := signing.Glossary{Words: r.words, Operator: r.RosterName}
+	names := signing.Glossary{Vocabulary: r.vocabulary, Operator: r.RosterName}
 	return r.Await(signing.Request{Payload: names.MatchPayload(m.Match, r.id, at),
 		Run: func(ctx context.Context, _ exchange.Administrator, sig gm.Signature) (string, error) {
 			_, err := r.service.Sign(ctx, m.by, m.ID, exchange.Signature{By: r.id, At: at, Value: sig.ASN1()})

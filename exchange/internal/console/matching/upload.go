@@ -81,8 +81,8 @@ func (r clerk) bindForm(d counter.DutyRule, supervisors []authority.Ticket) matc
 		names = append(names, web.Option{Value: string(t.Operator), Label: r.OperatorName("", t.Operator)})
 	}
 	f := matches.Form{Holder: d.Item.Holder, Item: d.Item.Item, Operator: r.id}
-	f.Matter = exchange.Matter(choose("match.matter", termsOf(r, r.words.Matters, d.To.Matters...)))
-	f.Purpose = exchange.Purpose(choose("match.purpose", termsOf(r, r.words.Purposes, d.Rule.Purposes...)))
+	f.Matter = exchange.Matter(choose("match.matter", termsOf(r, r.vocabulary.Matters, d.To.Matters...)))
+	f.Purpose = exchange.Purpose(choose("match.purpose", termsOf(r, r.vocabulary.Purposes, d.Rule.Purposes...)))
 	f.Case = exchange.Case(r.Field("match.case", "text*").BindText(""))
 	r.Form.CheckLast(f.Case.Valid(), "counter.error.case")
 
@@ -94,7 +94,7 @@ func (r clerk) bindForm(d counter.DutyRule, supervisors []authority.Ticket) matc
 	f.Statutes = []exchange.Statute{{Act: act, Article: article, Duty: duty}}
 
 	now := r.Clock()
-	latest := r.words.Law.DutyLasts.From(now.UTC())
+	latest := r.vocabulary.Law.DutyLasts.From(now.UTC())
 	f.NotAfter = r.Field("match.notAfter", "date*").BindDate(now.AddDate(0, 0, dutyDays-1)).AddDate(0, 0, 1)
 	r.Form.CheckLast(f.NotAfter.After(now) && !f.NotAfter.After(latest), "match.period",
 		web.Date(latest.AddDate(0, 0, -1)))

@@ -37,7 +37,7 @@ func (c *pages) flagFindings(r *web.Request, from, to time.Time) ([]web.Finding,
 	if err != nil {
 		return nil, err
 	}
-	finding := web.Finding{Check: "flags", Status: web.Clear, Sentence: web.Say(r.T("finding.flags.none")),
+	finding := web.Finding{Check: "flags", Status: web.Clear, Sentence: web.Sentencef(r.T("finding.flags.none")),
 		FromDetails: true}
 	for _, state := range detect.States() {
 		if n := counts.ByState[state]; n > 0 {
@@ -49,7 +49,7 @@ func (c *pages) flagFindings(r *web.Request, from, to time.Time) ([]web.Finding,
 	if n := counts.ByState[exchange.FlagOpen] + counts.ByState[exchange.FlagInReview]; n > 0 {
 		finding.Status = web.Found
 		finding.Text = r.T("finding.flags.found", n)
-		if finding.Details, err = c.unsettledFlags(r, raised); err != nil {
+		if finding.Details, err = c.openFlags(r, raised); err != nil {
 			return nil, err
 		}
 	}
@@ -60,14 +60,14 @@ func (c *pages) flagFindings(r *web.Request, from, to time.Time) ([]web.Finding,
 	if n := earlier.ByState[exchange.FlagOpen]; n > 0 {
 		list := flagFilter{"to": web.Date(from.Add(-time.Second))}.address("state", string(exchange.FlagOpen))
 		findings = append(findings, web.Finding{Check: "earlier-flags", Status: web.Found,
-			Sentence: web.Say(r.T("finding.flags.earlier"),
+			Sentence: web.Sentencef(r.T("finding.flags.earlier"),
 				web.Figure{Count: n, Label: r.T("finding.flags.open", n), Address: list})})
 	}
 	return findings, nil
 }
 
-// unsettledFlags describes the gravest flags that are open or in review.
-func (c *pages) unsettledFlags(r *web.Request, q exchange.FlagQuery) (list []web.Sentence, _ error) {
+// openFlags describes the gravest flags that are open or in review.
+func (c *pages) openFlags(r *web.Request, q exchange.FlagQuery) (list []web.Sentence, _ error) {
 	q.Page.Limit = maxDetails
 	for severity := range misuse.Routine + 1 {
 		for _, state := range []exchange.FlagState{exchange.FlagOpen, exchange.FlagInReview} {
@@ -81,7 +81,7 @@ func (c *pages) unsettledFlags(r *web.Request, q exchange.FlagQuery) (list []web
 				v := explainFlag(r, f)
 				text := r.T("finding.flag", web.Date(f.Raised), v.Who, v.gravest().Text)
 				label := r.T("finding.flag.link", r.T("flag.severity."+q.Severity), r.T("flag.state."+string(state)))
-				list = append(list, web.Say(text, web.Figure{Label: label, Address: "/console/flags/" + f.ID}))
+				list = append(list, web.Sentencef(text, web.Figure{Label: label, Address: "/console/flags/" + f.ID}))
 			}
 		}
 	}
@@ -171,7 +171,7 @@ func verdictSentence(r *web.Request, d review.Decision) web.Sentence {
 		verdict = d.UnverifiedVerdict
 	}
 	who := caseTitle(r, exchange.Review{Operators: d.Operators, Viewers: d.Viewers})
-	s := web.Say(r.T(key, web.Date(d.At), r.Name(d.By), who, r.T("review.verdict."+string(verdict))))
+	s := web.Sentencef(r.T(key, web.Date(d.At), r.Name(d.By), who, r.T("review.verdict."+string(verdict))))
 	switch {
 	case d.Review != "":
 		s.Links = []web.Figure{{Label: r.T("flag.review.show"), Address: reviewsAddress + "/" + d.Review}}
@@ -194,7 +194,7 @@ func (c *pages) overdueFindings(r *web.Request, _, to time.Time) ([]web.Finding,
 		if s.State != exchange.ReviewClosed && overdue(r, s.Review) && c.concernsTimeBefore(r, s.Review, to) {
 			text := r.T("finding.overdue.review", caseTitle(r, s.Review), web.Page{}.Deadline(s.Due))
 			details = append(details,
-				web.Say(text, web.Figure{Label: r.T("flag.review.show"), Address: reviewsAddress + "/" + s.ID}))
+				web.Sentencef(text, web.Figure{Label: r.T("flag.review.show"), Address: reviewsAddress + "/" + s.ID}))
 		}
 	}
 	return []web.Finding{listed(r, "overdue", details)}, nil
@@ -224,7 +224,7 @@ func (c *pages) emergencyFindings(r *web.Request, from, to time.Time) ([]web.Fin
 		text := r.T("finding.emergency", web.Date(s.At), r.Name(s.Grantee), r.Name(s.Provider),
 			r.T("emergency.state."+state))
 		details = append(details,
-			web.Say(text, web.Figure{Label: r.T("entry.emergency"), Address: emergenciesAddress + "/" + s.ID}))
+			web.Sentencef(text, web.Figure{Label: r.T("entry.emergency"), Address: emergenciesAddress + "/" + s.ID}))
 	}
 	return []web.Finding{listed(r, "emergencies", details)}, nil
 }
@@ -232,10 +232,10 @@ func (c *pages) emergencyFindings(r *web.Request, from, to time.Time) ([]web.Fin
 // listed returns the finding of a check that has found the details.
 func listed(r *web.Request, check string, details []web.Sentence) web.Finding {
 	if len(details) == 0 {
-		return web.Finding{Check: check, Status: web.Clear, Sentence: web.Say(r.T("finding." + check + ".none"))}
+		return web.Finding{Check: check, Status: web.Clear, Sentence: web.Sentencef(r.T("finding." + check + ".none"))}
 	}
 	finding := web.Finding{Check: check, Status: web.Found, Details: details[:min(len(details), maxDetails)],
-		Sentence: web.Say(r.T("finding."+check+".found", len(details)))}
+		Sentence: web.Sentencef(r.T("finding."+check+".found", len(details)))}
 	if more := len(details) - maxDetails; more > 0 {
 		finding.Hint = r.T("finding.more", more)
 	}

@@ -80,7 +80,7 @@ func (c *pages) addRows(r *web.Request, v *flagPageView) error {
 	v.RowsOpen = len(rows) <= unfoldedRows || r.URL.RawQuery != ""
 	list := view.Filter{}
 	for _, g := range v.Groups {
-		if err := c.addGrounds(r, g); err != nil {
+		if err := c.addLegalBasis(r, g); err != nil {
 			return err
 		}
 		if r.Query("like") == strconv.FormatUint(g.Index, 10) {

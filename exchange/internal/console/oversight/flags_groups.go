@@ -83,12 +83,12 @@ func distinct[T ~string](rows []view.Row, value func(view.Row) T) (values []T) {
 	return slices.Compact(values)
 }
 
-// addGrounds adds the matter and the legal basis of a group's oldest row, unless its detail was erased.
-func (c *pages) addGrounds(r *web.Request, g *rowGroup) error {
+// addLegalBasis adds the matter and the legal basis of a group's oldest row, unless its detail was erased.
+func (c *pages) addLegalBasis(r *web.Request, g *rowGroup) error {
 	if !g.Open {
 		return nil
 	}
-	grounds, err := c.Audit.Grounds(r.Context(), g.Index, r.Lang)
+	grounds, err := c.Audit.DecisionInputs(r.Context(), g.Index, r.Lang)
 	if exchange.Is(err, exchange.NotFound) {
 		return nil
 	}

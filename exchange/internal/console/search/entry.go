@@ -31,7 +31,7 @@ type entryView struct {
 	LoadTitle string             // of its item
 
 	Row     view.Row
-	Grounds *audit.Grounds
+	Grounds *audit.DecisionInputs
 	Reasons []reasonView
 	Proof   proofView
 	// Unchecked says that the proof could not be had or checked; the entry may
@@ -89,7 +89,7 @@ func (c *pages) readEntry(r *web.Request) (v entryView, err error) {
 			reasonView{reason.Code, text, cmp.Or(article, reason.Article), reason.Detail, remedy})
 	}
 	if row.Open && c.Audit != nil {
-		grounds, err := c.Audit.Grounds(ctx, index, r.Lang)
+		grounds, err := c.Audit.DecisionInputs(ctx, index, r.Lang)
 		if err != nil {
 			return v, err
 		}

@@ -13,7 +13,7 @@ import (
 // ledgerFindings verifies the proof of a period's last entry. The checkpoint in that proof covers all earlier entries,
 // so a quorum of members has the same ones.
 func (c *pages) ledgerFindings(r *web.Request, _, to time.Time) ([]web.Finding, error) {
-	finding := web.Finding{Check: "ledger", Sentence: web.Say(r.T("finding.ledger.unchecked"))}
+	finding := web.Finding{Check: "ledger", Sentence: web.Sentencef(r.T("finding.ledger.unchecked"))}
 	newest := exchange.LedgerQuery{To: to, Page: exchange.Page{Limit: view.PageSize}}
 	rows, _, err := c.Ledger.Search(r.Context(), r.Officer, newest)
 	if err != nil {

@@ -44,7 +44,7 @@ func (c *pages) interpretText(r *web.Request, text string, f view.Filter, d view
 		}
 		return shown
 	})
-	said, rest, why := readWords(plain, r.Clock(), isName)
+	said, rest, why := readPhrases(plain, r.Clock(), isName)
 	rest = strings.TrimSpace(separators.ReplaceAllString(rest, " "))
 	if why == nil && (len(said) > 0 || rest != text && rest != "") {
 		narrowed := f.With()

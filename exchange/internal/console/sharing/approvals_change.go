@@ -57,7 +57,7 @@ func (c *pages) viewChange(r *web.Request, change approval.Change) (v changeView
 		return v, nil
 	}
 	v.Cards, v.People, v.NewKey = compareRules(r, change), rosterRows(r, change), hasNewKey(change)
-	v.Gaps = wordFindings(r, change.Matters, change.Findings)
+	v.Gaps = describeFindings(r, change.Matters, change.Findings)
 	if v.Breaks, err = c.breakageOf(r, change); err != nil {
 		return v, err
 	}
@@ -116,7 +116,7 @@ func hasNewKey(change approval.Change) bool {
 
 func rosterRows(r *web.Request, change approval.Change) (rows []rosterRow) {
 	duties := func(p governance.Listed) string {
-		lines := []string{termNames(r, change.Words.Roles, p.Roles)}
+		lines := []string{termNames(r, change.Vocabulary.Roles, p.Roles)}
 		if p.Unit != "" {
 			lines = append(lines, r.T("approvals.roster.unit", p.Unit))
 		}

@@ -36,7 +36,7 @@ func (c *pages) firstReadings(r *web.Request, change approval.Change) (readings 
 	if err != nil {
 		return nil, err
 	}
-	for _, entry := range change.Words.Items {
+	for _, entry := range change.Vocabulary.Items {
 		about := func(rule policy.Rule) bool { return rule.Item == entry.Item && rule.Provider == entry.Holder }
 		if !slices.ContainsFunc(change.Rules, about) || slices.ContainsFunc(ruled, about) {
 			continue

@@ -67,7 +67,7 @@ func (c matterPages) list(r *web.Request) error {
 		findings[f.File] = append(findings[f.File], f)
 	}
 	for i, row := range v.Rows {
-		v.Rows[i].Findings = wordFindings(r, shown[i:i+1], findings[row.File.Name])
+		v.Rows[i].Findings = describeFindings(r, shown[i:i+1], findings[row.File.Name])
 	}
 	v.Change, err = c.Approvals.Change(r.Context(), rule.KindMatters)
 	return r.Render("matters", v, err)
@@ -92,7 +92,7 @@ type finding struct {
 	Severity     matterfile.Severity
 }
 
-func wordFindings(r *web.Request, files []matterfile.File, list []matterfile.Finding) (worded []finding) {
+func describeFindings(r *web.Request, files []matterfile.File, list []matterfile.Finding) (worded []finding) {
 	for _, f := range list {
 		d := files[slices.IndexFunc(files, func(file matterfile.File) bool { return file.Matter == f.Matter })]
 		var reasons []string

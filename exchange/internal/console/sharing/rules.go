@@ -49,21 +49,21 @@ func (c *pages) rulesPage(r *web.Request) error {
 	}
 	book.Rules, v.Pager = web.Paginate(r, book.Rules)
 	for _, each := range book.Rules {
-		card := newRuleCard(r, each, book.Words)
+		card := newRuleCard(r, each, book.Vocabulary)
 		if i := slices.IndexFunc(card.Lines, func(l ruleLine) bool { return l.Label == r.T("rules.limit") }); i >= 0 {
 			card.Lines, card.Limits = card.Lines[:i], card.Lines[i:] // the list folds them
 		}
 		v.Rules = append(v.Rules, card)
 	}
 	for _, limit := range book.Restrictions.Limit {
-		v.Restrictions = append(v.Restrictions, restrictionCard(r, limit, book.Words))
+		v.Restrictions = append(v.Restrictions, restrictionCard(r, limit, book.Vocabulary))
 	}
 	for _, item := range book.Restrictions.Rolls {
-		card := restrictionCard(r, policy.Restriction{Item: item}, book.Words)
+		card := restrictionCard(r, policy.Restriction{Item: item}, book.Vocabulary)
 		card.Lines = []ruleLine{{Text: r.T("rules.own.rolls")}}
 		v.Restrictions = append(v.Restrictions, card)
 	}
-	for _, item := range book.Words.Items {
+	for _, item := range book.Vocabulary.Items {
 		if item.Holder == r.Self && item.Sharing != exchange.NotShared {
 			v.Items = append(v.Items, web.Option{Value: string(item.Item), Label: r.Either(item.Title, item.TitleEN)})
 		}
@@ -72,9 +72,9 @@ func (c *pages) rulesPage(r *web.Request) error {
 	return r.Render("rules", v, nil)
 }
 
-func titleIn(r *web.Request, words rule.Vocabulary, item exchange.Item) string {
-	if i := slices.IndexFunc(words.Items, func(c exchange.CatalogueItem) bool { return c.Item == item }); i >= 0 {
-		return r.Either(words.Items[i].Title, words.Items[i].TitleEN)
+func titleIn(r *web.Request, vocabulary rule.Vocabulary, item exchange.Item) string {
+	if i := slices.IndexFunc(vocabulary.Items, func(c exchange.CatalogueItem) bool { return c.Item == item }); i >= 0 {
+		return r.Either(vocabulary.Items[i].Title, vocabulary.Items[i].TitleEN)
 	}
 	return string(item)
 }
@@ -91,14 +91,14 @@ func termNames[T ~string](r *web.Request, terms []policy.Term, codes []T) string
 }
 
 // newRuleCard lays out the text that xinqiao policy sign prints, without its codes.
-func newRuleCard(r *web.Request, p policy.Rule, words rule.Vocabulary) ruleCard {
-	card := ruleCard{ID: p.ID, Title: titleIn(r, words, p.Item), State: "active"}
+func newRuleCard(r *web.Request, p policy.Rule, vocabulary rule.Vocabulary) ruleCard {
+	card := ruleCard{ID: p.ID, Title: titleIn(r, vocabulary, p.Item), State: "active"}
 	if now := r.Clock(); now.Before(p.NotBefore) {
 		card.State = "future"
 	} else if !now.Before(p.NotAfter) {
 		card.State = "expired"
 	}
-	text := r.WithoutCodes(rule.Paraphrase(p, words, string(r.Lang)), p)
+	text := r.WithoutCodes(rule.Paraphrase(p, vocabulary, string(r.Lang)), p)
 	text = strings.ReplaceAll(text, "\n    ", r.Either("；", ". ")) // an indented line continues the previous one
 	for _, line := range strings.Split(strings.TrimSpace(text), "\n")[1:] {
 		label, rest, labelled := strings.Cut(line, r.Either("：", ": "))
@@ -113,11 +113,11 @@ func newRuleCard(r *web.Request, p policy.Rule, words rule.Vocabulary) ruleCard 
 // compareRules returns the rules that a change adds, changes or removes, with the differing lines marked.
 func compareRules(r *web.Request, change approval.Change) (cards []ruleCard) {
 	for _, p := range change.Rules {
-		cards = append(cards, newRuleCard(r, p, change.Words))
+		cards = append(cards, newRuleCard(r, p, change.Vocabulary))
 		cards[len(cards)-1].State = "added"
 	}
 	for _, p := range change.Before {
-		old := newRuleCard(r, p, change.Words)
+		old := newRuleCard(r, p, change.Vocabulary)
 		i := slices.IndexFunc(cards, func(c ruleCard) bool { return c.ID == p.ID })
 		if old.State = "removed"; i < 0 {
 			cards = append(cards, old)
@@ -141,16 +141,16 @@ func compareRules(r *web.Request, change approval.Change) (cards []ruleCard) {
 	return cards
 }
 
-func restrictionCard(r *web.Request, p policy.Restriction, words rule.Vocabulary) ruleCard {
+func restrictionCard(r *web.Request, p policy.Restriction, vocabulary rule.Vocabulary) ruleCard {
 	card := ruleCard{Title: r.T("rules.own.scope", cmp.Or(string(p.Unit), r.T("rules.own.everybody")),
-		cmp.Or(titleIn(r, words, p.Item), r.T("rules.own.everything")))}
+		cmp.Or(titleIn(r, vocabulary, p.Item), r.T("rules.own.everything")))}
 	add := func(applies bool, key string, args ...any) {
 		if applies {
 			card.Lines = append(card.Lines, ruleLine{Text: r.T("rules.own."+key, args...)})
 		}
 	}
 	var fields []policy.Term
-	for _, item := range words.Items {
+	for _, item := range vocabulary.Items {
 		for _, field := range item.Fields {
 			if slices.Contains(p.Never, field.Name) && cmp.Or(p.Item, item.Item) == item.Item {
 				fields = append(fields, policy.Term{Code: string(field.Name), ZH: field.Title, EN: field.TitleEN})
@@ -158,8 +158,8 @@ func restrictionCard(r *web.Request, p policy.Restriction, words rule.Vocabulary
 		}
 	}
 	add(p.Units != nil, "units", termNames(r, nil, p.Units))
-	add(p.Roles != nil, "roles", termNames(r, words.Roles, p.Roles))
-	add(p.Purposes != nil, "purposes", termNames(r, words.Purposes, p.Purposes))
+	add(p.Roles != nil, "roles", termNames(r, vocabulary.Roles, p.Roles))
+	add(p.Purposes != nil, "purposes", termNames(r, vocabulary.Purposes, p.Purposes))
 	add(p.Never != nil, "never", termNames(r, fields, p.Never))
 	add(p.PerDay > 0, "per_day", p.PerDay)
 	add(p.Signed, "signed")

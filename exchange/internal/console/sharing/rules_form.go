@@ -51,7 +51,7 @@ func (c *pages) editRule(r *web.Request) error {
 		saved = &d.Rule
 	}
 	revision := beginEdit(r, d.Revision, saved)
-	v := ruleForm{RuleDraft: d, Title: titleIn(r, d.Words, d.Rule.Item)}
+	v := ruleForm{RuleDraft: d, Title: titleIn(r, d.Vocabulary, d.Rule.Item)}
 	if q.Get("request") != "" {
 		if v.Notice = "rules.request"; d.Rule.ID != "" {
 			v.Notice = "rules.request.existing"
@@ -76,7 +76,7 @@ func (c *pages) editRule(r *web.Request) error {
 
 func (v *ruleForm) bindRecipients(r *web.Request, out *policy.Rule) {
 	departments := append(r.Options("rules.dept", ""),
-		r.Terms(v.Words.Depts, func(code string) bool { return code != string(out.Provider) })...)
+		r.Terms(v.Vocabulary.Depts, func(code string) bool { return code != string(out.Provider) })...)
 	out.To = nil
 	for i, to := range append(slices.Clip(v.Rule.To), policy.Recipient{}) {
 		field := func(key, kind string, options []web.Option) web.Field {
@@ -87,9 +87,9 @@ func (v *ruleForm) bindRecipients(r *web.Request, out *policy.Rule) {
 		r.Form.CheckLast(!slices.ContainsFunc(out.To, func(o policy.Recipient) bool { return o.Dept == to.Dept }),
 			"rules.error.twice")
 		to.Signed = field("signed", "select", r.Options("rules.signed", "false", "true")).BindBool(to.Signed)
-		to.Matters = web.Bind(field("matters", "checkbox", r.Terms(v.Words.Matters, nil)), to.Matters...)
+		to.Matters = web.Bind(field("matters", "checkbox", r.Terms(v.Vocabulary.Matters, nil)), to.Matters...)
 		r.Form.CheckLast(to.Dept == "" || to.Matters != nil, "form.required")
-		to.Roles = web.Bind(field("roles", "checkbox", r.Terms(v.Words.Roles, nil)), to.Roles...)
+		to.Roles = web.Bind(field("roles", "checkbox", r.Terms(v.Vocabulary.Roles, nil)), to.Roles...)
 		if to.Dept != "" && to.Roles == nil {
 			v.withoutRoles = append(v.withoutRoles, field("roles", "", nil).Name)
 		}
@@ -101,9 +101,10 @@ func (v *ruleForm) bindRecipients(r *web.Request, out *policy.Rule) {
 }
 
 func (v *ruleForm) bindWhy(r *web.Request, out *policy.Rule) {
-	out.Purposes = web.Bind(r.Field("rules.purposes", "checkbox*", r.Terms(v.Words.Purposes, func(code string) bool {
-		return v.Item.Conditions == nil || slices.Contains(v.Item.Conditions.Purposes, exchange.Purpose(code))
-	})), out.Purposes...)
+	out.Purposes = web.Bind(r.Field("rules.purposes", "checkbox*", r.Terms(v.Vocabulary.Purposes,
+		func(code string) bool {
+			return v.Item.Conditions == nil || slices.Contains(v.Item.Conditions.Purposes, exchange.Purpose(code))
+		})), out.Purposes...)
 	if v.Item.Table != nil || v.Item.IsMatch() {
 		v.Bases, out.Basis = []exchange.BasisKind{exchange.BasisStatutoryDuty}, []exchange.BasisKind{exchange.BasisStatutoryDuty}
 	} else if out.Basis == nil {

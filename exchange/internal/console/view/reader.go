@@ -63,7 +63,7 @@ type Audit interface {
 	Export(ctx context.Context, officer string, q exchange.LedgerQuery, limit int) ([]exchange.LedgerRow, error)
 
 	Summary(row exchange.LedgerRow) (audit.Summary, error)
-	Grounds(ctx context.Context, index uint64, l lang.Language) (audit.Grounds, error)
+	DecisionInputs(ctx context.Context, index uint64, l lang.Language) (audit.DecisionInputs, error)
 	// Subject returns an identifier to search by. Only Reveal returns one to show.
 	Subject(index uint64) (string, error)
 	Reveal(ctx context.Context, officer string, index uint64, reason string) (string, error)

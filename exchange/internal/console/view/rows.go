@@ -10,7 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/console/web"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/oversight/review"
 )
 
@@ -219,7 +219,7 @@ func (v Row) EmergencyTone() string {
 
 // Shown returns the key of the text that says what shows that somebody asked or approved.
 func (v Row) Shown(who exchange.Operator) string {
-	if slices.Contains(v.Signed, who) && !grounds.SignatureRejected(v.LedgerRow, who) {
+	if slices.Contains(v.Signed, who) && !decision.SignatureRejected(v.LedgerRow, who) {
 		return "entry.signed"
 	}
 	return "entry.asserted"

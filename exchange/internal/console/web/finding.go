@@ -32,5 +32,5 @@ func (s FindingStatus) String() string {
 	return [...]string{Unchecked: "unchecked", Clear: "clear", Found: "found"}[s]
 }
 
-// Say returns a sentence with links.
-func Say(text string, links ...Figure) Sentence { return Sentence{Text: text, Links: links} }
+// Sentencef returns a sentence with links.
+func Sentencef(text string, links ...Figure) Sentence { return Sentence{Text: text, Links: links} }

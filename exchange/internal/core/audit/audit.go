@@ -35,8 +35,8 @@ type Names struct {
 	Departments, Purposes []policy.Term
 }
 
-// Grounds is what the decision on an access was based on. Its texts are in one language.
-type Grounds struct {
+// DecisionInputs is what the decision on an access was based on. Its texts are in one language.
+type DecisionInputs struct {
 	Matter string
 	Params string // the requested periods; empty if the item has no parameters
 	Role   string // the operator's; empty if they were not on the roster

@@ -29,7 +29,7 @@ func NewAuthorities(j *Journal, self exchange.Dept, owner func(id string) (excha
 }
 
 // Entry queues the event of a verified entry, if it has one. It does not block.
-func (a *Authorities) Entry(t ledger.Told) {
+func (a *Authorities) Entry(t ledger.VerifiedLeaf) {
 	f := t.Entry.Fact
 	if f == nil || t.Leaf.Result != ledger.Committed || f.Provider != a.self && f.Grantee != a.self {
 		return

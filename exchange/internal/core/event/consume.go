@@ -123,7 +123,7 @@ func (j *Journal) SkipPast(name string) error {
 		return err
 	}
 	j.mu.Lock()
-	end, _ := j.resolve(Latest) // never fails
+	end, _ := j.resolve(latest) // never fails
 	j.mu.Unlock()
 	return j.cfg.DB.Commit(j.cursors.Set(consumerKey(name), end))
 }

@@ -139,7 +139,7 @@ func TestCursorsExpire(t *testing.T) {
 	f.restart()
 	f.ok(f.Expire(t.Context()))
 	f.restart()
-	f.want(f.want(Latest, ""), "")
+	f.want(f.want(latest, ""), "")
 	f.want(caughtUp, "c")
 	f.want("", "c")
 	_, err = f.Journal.Read(start, 1, everybody)
@@ -277,8 +277,8 @@ func TestAnnounceReportsEachDueTimerOnce(t *testing.T) {
 func TestLedgerReplayIsNoNews(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	withdrawal := func(key string, at time.Time, grantee exchange.Dept, result ledger.Result) ledger.Told {
-		return ledger.Told{Leaf: ledger.Leaf{Time: at.UnixMilli(), Result: result}, Entry: ledger.Entry{
+	withdrawal := func(key string, at time.Time, grantee exchange.Dept, result ledger.Result) ledger.VerifiedLeaf {
+		return ledger.VerifiedLeaf{Leaf: ledger.Leaf{Time: at.UnixMilli(), Result: result}, Entry: ledger.Entry{
 			Fact: &ledger.FactChange{Type: ledger.FactAuthority, Action: ledger.Withdraw, Key: key, Grantee: grantee}}}
 	}
 	for range 2 {
@@ -296,7 +296,7 @@ func TestLedgerReplayIsNoNews(t *testing.T) {
 func FuzzCursor(f *testing.F) {
 	journal := newFixture(f)
 	journal.add("a")
-	for _, seed := range []string{"", Latest, journal.want("", "a"), "ffffffffffffffff", "0000000000000000", "+1"} {
+	for _, seed := range []string{"", latest, journal.want("", "a"), "ffffffffffffffff", "0000000000000000", "+1"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, cursor string) {

@@ -20,8 +20,8 @@ func (p position) time() time.Time { return time.UnixMicro(int64(p)).UTC() }
 
 func (p position) cursor() string { return fmt.Sprintf("%016x", uint64(p)) }
 
-// Latest is the cursor of the journal's end. The empty cursor is its beginning.
-const Latest = "latest"
+// latest is the cursor of the journal's end. The empty cursor is its beginning.
+const latest = "latest"
 
 // A Reader is a calling system, as far as its rights to events go.
 type Reader struct {
@@ -104,10 +104,10 @@ func (j *Journal) readable() []entry {
 
 // resolve returns the position of a cursor. The caller holds j.mu.
 func (j *Journal) resolve(cursor string) (position, error) {
-	if list := j.readable(); cursor == Latest && len(list) > 0 {
+	if list := j.readable(); cursor == latest && len(list) > 0 {
 		return list[len(list)-1].position, nil
 	}
-	if cursor == "" || cursor == Latest {
+	if cursor == "" || cursor == latest {
 		return j.floor, nil
 	}
 	n, err := strconv.ParseUint(cursor, 16, 63)

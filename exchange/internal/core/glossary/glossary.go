@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -28,13 +28,13 @@ func (n Names) Of(id string) lang.Text {
 type Glossary struct {
 	Departments, Purposes, Matters Names
 
-	items map[exchange.Dept][]grounds.Listed // in order; a city has too many to copy for each page
+	items map[exchange.Dept][]decision.Listed // in order; a city has too many to copy for each page
 }
 
 // item returns an item, even one that is no longer in force, or the zero item.
 func (g Glossary) item(holder exchange.Dept, name exchange.Item) exchange.CatalogueItem {
 	at, found := slices.BinarySearchFunc(g.items[holder], name,
-		func(l grounds.Listed, name exchange.Item) int { return cmp.Compare(l.Item, name) })
+		func(l decision.Listed, name exchange.Item) int { return cmp.Compare(l.Item, name) })
 	if !found {
 		return exchange.CatalogueItem{}
 	}
@@ -62,20 +62,21 @@ func (g Glossary) Fields(holder exchange.Dept, item exchange.Item) Names {
 }
 
 // Read returns the names in the catalogues and the baseline.
-func Read(ctx context.Context, p *party.Party) (g Glossary, err error) {
-	var words rule.Vocabulary
+func Read(ctx context.Context, p *local.Member) (g Glossary, err error) {
+	var vocabulary rule.Vocabulary
 	err = p.Ledger.Read(ctx, func(v *ledger.View) (err error) {
-		g.items = map[exchange.Dept][]grounds.Listed{}
+		g.items = map[exchange.Dept][]decision.Listed{}
 		for _, m := range v.All(ledger.FactMember) {
 			if m.In(v.Now()) || !m.Active {
 				dept := exchange.Dept(m.Key)
 				g.items[dept] = p.Reader.Holdings(v, dept).Items
 			}
 		}
-		words, _, err = p.Vocabulary(v)
+		vocabulary, _, err = p.Vocabulary(v)
 		return err
 	})
-	g.Departments, g.Purposes, g.Matters = termNames(words.Depts), termNames(words.Purposes), termNames(words.Matters)
+	g.Departments, g.Purposes, g.Matters = termNames(vocabulary.Depts), termNames(vocabulary.Purposes),
+		termNames(vocabulary.Matters)
 	return g, err
 }
 

@@ -61,7 +61,7 @@ func HostAddresses(m ledger.Member) []string {
 }
 
 // ActiveMembers returns the memberships that are in force.
-func (s Standing) ActiveMembers() map[exchange.Dept]ledger.Member {
+func (s Snapshot) ActiveMembers() map[exchange.Dept]ledger.Member {
 	members := map[exchange.Dept]ledger.Member{}
 	for _, m := range s.Members {
 		if m.Active {

@@ -34,7 +34,7 @@ type Application struct {
 
 // Apply begins an application: those in add come, who is named in leave has left since
 // the time.
-func (m StandingMember) Apply(e gm.Engine, origin string, add []exchange.Administrator, leave []string, since, now time.Time) (a Application, err error) {
+func (m SnapshotMember) Apply(e gm.Engine, origin string, add []exchange.Administrator, leave []string, since, now time.Time) (a Application, err error) {
 	a.Department, a.List = m.Department, append(slices.Clone(m.Administrators), add...)
 	for _, id := range leave {
 		at := slices.IndexFunc(a.List, func(have exchange.Administrator) bool { return have.ID == id })
@@ -75,7 +75,7 @@ func ReadApplication(e gm.Engine, content []byte) (a Application, err error) {
 // admission the plain list in text; later an application on this very membership, signed
 // by two present administrators (rule.Signed.CheckApplication), in which only the retired
 // are missing and no key that has ended comes back.
-func (m StandingMember) Appoint(e gm.Engine, origin string, text []byte, now time.Time) ([]exchange.Administrator, error) {
+func (m SnapshotMember) Appoint(e gm.Engine, origin string, text []byte, now time.Time) ([]exchange.Administrator, error) {
 	if m.admits() {
 		list, err := ReadAdministrators(text)
 		if err != nil {

@@ -25,10 +25,10 @@ func Signers(list []exchange.Administrator, at time.Time) (ids []string) {
 	return ids
 }
 
-// AppointLost is StandingMember.Appoint for a department that has lost its signers. The application is signed with the
+// AppointLost is SnapshotMember.Appoint for a department that has lost its signers. The application is signed with the
 // key of its signing certificate in force, which must chain to root (DER). It must replace every signer: that is what
 // the other members notice on the ledger.
-func (s Standing) AppointLost(
+func (s Snapshot) AppointLost(
 	e gm.Engine, dept exchange.Dept, root, application []byte, now time.Time,
 ) ([]exchange.Administrator, error) {
 	m := s.Member(dept)
@@ -59,7 +59,7 @@ func (s Standing) AppointLost(
 }
 
 // departmentKey returns the key that may apply for a member's new signers.
-func (s Standing) departmentKey(m StandingMember, root []byte, now time.Time) (gm.PublicKey, error) {
+func (s Snapshot) departmentKey(m SnapshotMember, root []byte, now time.Time) (gm.PublicKey, error) {
 	id, err := cert.Verify(root, m.SignCert, now)
 	if err != nil || !m.Active || !m.CertActive || id.Dept != string(m.Department) || id.Usage != cert.Signing {
 		return gm.PublicKey{}, exchange.Errorf("the snapshot has no valid signing certificate of %s under this root",

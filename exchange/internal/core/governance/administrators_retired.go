@@ -34,12 +34,12 @@ func retiredHash(retired []exchange.Administrator) string {
 }
 
 // mayRetire reports whether the ledger has a as having left before every bundle in force was published.
-func (m StandingMember) mayRetire(a exchange.Administrator, now time.Time) bool {
+func (m SnapshotMember) mayRetire(a exchange.Administrator, now time.Time) bool {
 	return a.Until != 0 && a.Until <= min(m.RetireBefore, now.Unix()) && slices.Contains(m.Administrators, a)
 }
 
 // retire shortens a list that is too long.
-func (m StandingMember) retire(list []exchange.Administrator, now time.Time) []exchange.Administrator {
+func (m SnapshotMember) retire(list []exchange.Administrator, now time.Time) []exchange.Administrator {
 	if len(list) <= usualAdministrators {
 		return list
 	}
@@ -47,14 +47,14 @@ func (m StandingMember) retire(list []exchange.Administrator, now time.Time) []e
 }
 
 // retiring returns the administrators whom the next list lacks.
-func (m StandingMember) retiring(next []exchange.Administrator) []exchange.Administrator {
+func (m SnapshotMember) retiring(next []exchange.Administrator) []exchange.Administrator {
 	return slices.DeleteFunc(slices.Clone(m.Administrators), func(a exchange.Administrator) bool {
 		return slices.ContainsFunc(next, func(b exchange.Administrator) bool { return b.Key == a.Key })
 	})
 }
 
 // checkNext refuses a list that cannot follow the present one.
-func (m StandingMember) checkNext(next []exchange.Administrator, now time.Time) error {
+func (m SnapshotMember) checkNext(next []exchange.Administrator, now time.Time) error {
 	if retiredHash(m.Retired) != m.RetiredHash {
 		return exchange.Errorf("the snapshot lacks retired administrators of %s: export it with xinqiao member list",
 			m.Department)

@@ -18,14 +18,14 @@ func (k testKey) SignPublic() gm.PublicKey { return k.Public() }
 
 // office is a department whose owner and security administrator stay, while its audit administrators come and go.
 type office struct {
-	StandingMember
+	SnapshotMember
 	signers  []testKey
 	enrolled int
 	now      time.Time
 }
 
 func newOffice(t *testing.T) *office {
-	o := &office{StandingMember: StandingMember{Department: "renshe", Active: true, Version: 1}, now: time.Now()}
+	o := &office{SnapshotMember: SnapshotMember{Department: "renshe", Active: true, Version: 1}, now: time.Now()}
 	for _, role := range []exchange.AdminRole{exchange.OwnerAdmin, exchange.SecurityAdmin} {
 		key, err := gm.GenerateKey(rand.Reader)
 		if err != nil {

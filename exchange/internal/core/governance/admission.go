@@ -18,7 +18,7 @@ import (
 // ReadApplicant reads the admission.yaml and the administrator list with which a department asks to join a ledger. The
 // result has no certificates and no vote.
 func ReadApplicant(origin string, admission, administrators []byte, now time.Time) (Admission, error) {
-	var m CharterMember
+	var m charterMember
 	if err := strictyaml.Decode(admission, &m); err != nil {
 		return Admission{}, fmt.Errorf("admission.yaml: %w", err)
 	}
@@ -30,7 +30,7 @@ func ReadApplicant(origin string, admission, administrators []byte, now time.Tim
 			return Admission{}, errors.New("admission.yaml: name, name_en and uscc must each be one line of text")
 		}
 	}
-	list, err := (StandingMember{}).Appoint(gm.Emmansun(), origin, administrators, now)
+	list, err := (SnapshotMember{}).Appoint(gm.Emmansun(), origin, administrators, now)
 	if err != nil {
 		return Admission{}, fmt.Errorf("administrators.yaml: %w", err)
 	}
@@ -39,13 +39,13 @@ func ReadApplicant(origin string, admission, administrators []byte, now time.Tim
 }
 
 // WithAdmission returns the snapshot with the department that order admits, and the proof of its admission.
-func (s Standing) WithAdmission(a Admission, order []byte) (Standing, error) {
+func (s Snapshot) WithAdmission(a Admission, order []byte) (Snapshot, error) {
 	var frame ledger.Frame
 	if err := canon.Unmarshal(order, &frame); err != nil {
 		return s, fmt.Errorf("%w: %w", ErrOrder, err)
 	}
 	s.Signed = slices.Concat(s.Signed, frame.Signed(gm.Emmansun()))
 	s.Members = append(slices.Clone(s.Members),
-		StandingMember{Department: a.Dept, Member: a.Member, Active: true, CertActive: true, Vote: Absent})
+		SnapshotMember{Department: a.Dept, Member: a.Member, Active: true, CertActive: true, Vote: Absent})
 	return s, nil
 }

@@ -9,7 +9,7 @@ import (
 
 // EnableFeatures returns the changes that enable the named features, or all features if none is named.
 // It skips those that are enabled already.
-func (s Standing) EnableFeatures(names ...string) ([]ledger.FactChange, error) {
+func (s Snapshot) EnableFeatures(names ...string) ([]ledger.FactChange, error) {
 	supported := ledger.Features()
 	for _, name := range names {
 		if !slices.Contains(supported, ledger.Feature(name)) {

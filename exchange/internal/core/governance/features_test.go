@@ -8,7 +8,7 @@ import (
 )
 
 func TestEnableFeatures(t *testing.T) {
-	s := Standing{Features: []ledger.Feature{ledger.FeatureParts}}
+	s := Snapshot{Features: []ledger.Feature{ledger.FeatureParts}}
 	got, err := s.EnableFeatures("0.6", "parts", "0.6")
 	if want := []ledger.FactChange{ledger.Feature06.Enable()}; err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("named features: got %v, %v; want %v", got, err, want)

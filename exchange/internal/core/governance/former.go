@@ -159,7 +159,7 @@ func Provisions(e gm.Engine, kind rule.Kind, files map[string][]byte, tickets []
 // revived lists the provisions that next has and last lacks, if an earlier version had them. If unsure is set, or the
 // snapshot lacks the versions before last, that may be true of all of them. What returns as a whole is listed once.
 func (d drafts) revived(s *Signing, last, next []provision, unsure bool) (list []Revival) {
-	held := d.standing.Rules.Bundles[s.Kind]
+	held := d.snapshot.Rules.Bundles[s.Kind]
 	unsure = unsure || s.Before > held.Serial+1
 	former, kept := setOf(held.Former), setOf(last)
 	listed := map[string]bool{}
@@ -200,7 +200,7 @@ func (d drafts) revivedInFiles(s *Signing) []Revival {
 func (d drafts) revivedPeople(s *Signing, was, next []authority.Ticket, reinstate []exchange.Operator) []Revival {
 	_, onFile, _ := ReadSigned(d.dir, rule.KindRoster) // version 0 if it is lost
 	// The tickets that were lost with a newer roster could have shown who was removed.
-	outdated := onFile.Version < d.standing.Rules.Bundles[rule.KindRoster].Serial
+	outdated := onFile.Version < d.snapshot.Rules.Bundles[rule.KindRoster].Serial
 	return slices.DeleteFunc(d.revived(s, ticketProvisions(was), ticketProvisions(next), outdated),
 		func(r Revival) bool { return slices.Contains(reinstate, exchange.Operator(r.Subject)) })
 }
@@ -212,7 +212,7 @@ var ErrForked = fmt.Errorf("%w: it was signed from older files, and brings back 
 // Forked reports whether the signed file of a kind brings back what the ledger's version has removed, although its
 // signers compared it with another version. Without the ledger, as on a stopped node, they compare it with the file on
 // disk, and each signature takes an older copy one version further.
-func Forked(dir string, kind rule.Kind, s Standing) bool {
+func Forked(dir string, kind rule.Kind, s Snapshot) bool {
 	if s.Rules == nil {
 		return false
 	}

@@ -26,7 +26,7 @@ func wantRevived(t *testing.T, kind rule.Kind, name string, versions []string, w
 	}
 	current := setOf(Provisions(e, kind, s.Last, nil))
 	former := slices.DeleteFunc(earlier, func(digest string) bool { return current[digest] })
-	d := drafts{engine: e, standing: Standing{Rules: &RuleStanding{
+	d := drafts{engine: e, snapshot: Snapshot{Rules: &RuleSnapshot{
 		Bundles: map[rule.Kind]HeldBundle{kind: {Former: former}}}}}
 	if got := d.revivedInFiles(&s); !slices.Equal(got, want) {
 		t.Errorf("it brings back %+v, want %+v", got, want)

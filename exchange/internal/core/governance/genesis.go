@@ -165,8 +165,8 @@ type Admission struct {
 	Certs  ledger.Certs
 }
 
-// Founding is what the sharing authority decides before the first start.
-type Founding struct {
+// BootstrapConfig is what the sharing authority decides before the first start.
+type BootstrapConfig struct {
 	Origin    string
 	Root      []byte // DER
 	Sign      []byte // the authority's own certificates, DER
@@ -178,8 +178,8 @@ type Founding struct {
 	At        time.Time
 }
 
-// Found signs the genesis of a new ledger as the authority.
-func Found(e gm.Engine, s ledger.Signer, f Founding) (Genesis, error) {
+// Bootstrap signs the genesis of a new ledger as the authority.
+func Bootstrap(e gm.Engine, s ledger.Signer, f BootstrapConfig) (Genesis, error) {
 	pemOf := func(der []byte) string { return string(cert.EncodePEM(der)) }
 	g := Genesis{Format: genesisFormat, Origin: f.Origin, Root: pemOf(f.Root), AuthoritySign: pemOf(f.Sign), AuthorityEnc: pemOf(f.Enc)}
 	changes := []ledger.FactChange{
@@ -234,7 +234,7 @@ func Found(e gm.Engine, s ledger.Signer, f Founding) (Genesis, error) {
 }
 
 // frames signs the entries of a genesis, in as many frames as they need.
-func (f Founding) frames(e gm.Engine, s ledger.Signer, entries [][]byte) (frames [][]byte, err error) {
+func (f BootstrapConfig) frames(e gm.Engine, s ledger.Signer, entries [][]byte) (frames [][]byte, err error) {
 	var prev gm.Digest
 	for len(entries) > 0 {
 		n := 0

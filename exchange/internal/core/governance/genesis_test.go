@@ -89,7 +89,7 @@ func TestGenesisFramesFormAChain(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	key, f := testKey{private}, Founding{Origin: "city.gov.example/ledger"}
+	key, f := testKey{private}, BootstrapConfig{Origin: "city.gov.example/ledger"}
 	entries := make([][]byte, 2*ledger.MaxFrameEntries+1)
 	for i := range entries {
 		entries[i] = key.told(t, f.Origin, exchange.Authority, ledger.Feature06.Enable()).Entry

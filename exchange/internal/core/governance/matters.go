@@ -47,7 +47,7 @@ func ReadMatters(rules string) (map[string][]byte, error) {
 
 // MatterSigning returns the definitions in a rules directory if they wait for a signature, or nil.
 func MatterSigning(
-	e gm.Engine, dept exchange.Dept, rules string, s Standing, now, until time.Time,
+	e gm.Engine, dept exchange.Dept, rules string, s Snapshot, now, until time.Time,
 ) (*Signing, error) {
 	texts, err := ReadMatters(rules)
 	if err != nil {
@@ -61,7 +61,7 @@ func MatterSigning(
 
 // MatterSigningOf is MatterSigning for other texts than the directory's. It does not validate them.
 func MatterSigningOf(
-	e gm.Engine, dept exchange.Dept, rules string, texts map[string][]byte, s Standing, now, until time.Time,
+	e gm.Engine, dept exchange.Dept, rules string, texts map[string][]byte, s Snapshot, now, until time.Time,
 ) (*Signing, error) {
 	d, err := newDrafts(e, dept, rules, s, now, until)
 	if err != nil {

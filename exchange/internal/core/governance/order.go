@@ -1,6 +1,6 @@
 // Package governance builds and checks the documents that the sharing authority and department administrators sign
 // offline: the genesis, orders, rule bundles, rosters, reviews and share requests. It works from files and from a
-// Standing, a snapshot of the ledger, and needs no running node.
+// Snapshot, a snapshot of the ledger, and needs no running node.
 package governance
 
 import (
@@ -23,10 +23,10 @@ import (
 	"xinqiao/policy/authority"
 )
 
-// Standing is what the sharing authority, which runs no node, has to know of the
+// Snapshot is what the sharing authority, which runs no node, has to know of the
 // ledger to sign its next frame. It comes from a node that may lie: a wrong chain
 // makes a frame that nobody takes, and memberships are proven.
-type Standing struct {
+type Snapshot struct {
 	Format string `json:"format"` // "xinqiao-standing/1"
 	Origin string `json:"origin"`
 	Seq    uint64 `json:"seq"`  // of the authority's last frame
@@ -37,23 +37,23 @@ type Standing struct {
 	// Recovery is the version of the authority's last recovery, 0 without one.
 	Recovery uint64           `json:"recovery,omitempty"`
 	Baseline uint64           `json:"baseline"` // its version
-	Members  []StandingMember `json:"members"`
+	Members  []SnapshotMember `json:"members"`
 	// Signed are the authority's own entries about the members in force: it believes
 	// nobody else about them. See Proven.
 	Signed []ledger.Signed `json:"signed"`
 	// Shares, Rules, Emergencies, Corrections and Answers are there only for whoever deals with them.
-	Shares      *ShareStanding        `json:"shares,omitempty"`
-	Rules       *RuleStanding         `json:"rules,omitempty"`
+	Shares      *ShareSnapshot        `json:"shares,omitempty"`
+	Rules       *RuleSnapshot         `json:"rules,omitempty"`
 	Emergencies []authority.Emergency `json:"emergencies,omitempty"` // oldest first
 	Corrections []exchange.Correction `json:"corrections,omitempty"` // oldest first
 	Answers     []ConsentAnswer       `json:"answers,omitempty"`     // oldest first
 	// Catalogue is there only for whoever reads or reviews catalogues.
-	Catalogue *CatalogueStanding `json:"catalogue,omitempty"`
-	Node      StandingNode       `json:"node"` // that gives it
+	Catalogue *CatalogueSnapshot `json:"catalogue,omitempty"`
+	Node      SnapshotNode       `json:"node"` // that gives it
 	// Features are the enabled ledger features.
 	Features []ledger.Feature `json:"features,omitempty"`
 	// Witnesses is there once the sharing authority has named any.
-	Witnesses *StandingWitnesses `json:"witnesses,omitempty"`
+	Witnesses *SnapshotWitnesses `json:"witnesses,omitempty"`
 	// Issuers are the chains of the members' CAs. Whoever uses one verifies it against the root.
 	Issuers [][]byte `json:"issuers,omitempty"`
 	// Uses is what a change could break. It is nil unless it was asked for.
@@ -66,8 +66,8 @@ type Standing struct {
 	Estates map[exchange.Dept]Estate `json:"estates,omitempty"`
 }
 
-// StandingMember is one department as the ledger has it.
-type StandingMember struct {
+// SnapshotMember is one department as the ledger has it.
+type SnapshotMember struct {
 	Department exchange.Dept `json:"department"`
 	ledger.Member
 	Active      bool   `json:"active"`
@@ -90,7 +90,7 @@ type StandingMember struct {
 	// SignersReplaced is set if the department has got both a new owner and a new security administrator lately.
 	SignersReplaced time.Time `json:"signersReplaced,omitzero"`
 
-	withdrawn bool // by the authority's own word: see Standing.Readmit
+	withdrawn bool // by the authority's own word: see Snapshot.Readmit
 }
 
 // Vote is how a department stands in Raft, beside what is signed.
@@ -105,18 +105,18 @@ const (
 	Absent     Vote = "absent"   // not in Raft's configuration
 )
 
-// StandingFormat is the value of Standing.Format.
-const StandingFormat = "xinqiao-standing/1"
+// SnapshotFormat is the value of Snapshot.Format.
+const SnapshotFormat = "xinqiao-standing/1"
 
-// ErrUnproven: the standing tells of a member what the authority has not signed.
+// ErrUnproven: the snapshot tells of a member what the authority has not signed.
 var ErrUnproven = errors.New("the snapshot contains member data that the authority has not signed")
 
 // Proven refuses changes of memberships that build on what the authority, whose keys these
 // are, never signed: a node that lies could have its own administrators appointed, or
-// another's node moved. What the authority has signed since, the standing may hide: then
+// another's node moved. What the authority has signed since, the snapshot may hide: then
 // the ledger has had the serial of the change, and refuses it. The same holds for what a
 // succession has moved.
-func (s Standing) Proven(e gm.Engine, keys []gm.PublicKey, changes []ledger.FactChange) error {
+func (s Snapshot) Proven(e gm.Engine, keys []gm.PublicKey, changes []ledger.FactChange) error {
 	for _, c := range changes {
 		if told, builds := s.movedSoFar(c); builds && !s.signedBefore(e, keys, c, told) {
 			return fmt.Errorf("%w: %s", ErrUnproven, c.Key)
@@ -136,7 +136,7 @@ func (s Standing) Proven(e gm.Engine, keys []gm.PublicKey, changes []ledger.Fact
 }
 
 // signedBefore reports whether one of the keys has signed told as the content that c replaces.
-func (s Standing) signedBefore(e gm.Engine, keys []gm.PublicKey, c ledger.FactChange, told []byte) bool {
+func (s Snapshot) signedBefore(e gm.Engine, keys []gm.PublicKey, c ledger.FactChange, told []byte) bool {
 	return slices.ContainsFunc(s.Signed, func(proof ledger.Signed) bool {
 		return slices.ContainsFunc(keys, func(key gm.PublicKey) bool {
 			body, entry, err := proof.Open(e, key)
@@ -150,15 +150,15 @@ func (s Standing) signedBefore(e gm.Engine, keys []gm.PublicKey, c ledger.FactCh
 // admits reports whether the department's next membership begins with nothing that a node
 // has told. That it was no member a node can say of everybody: where it was one, the ledger
 // refuses a change that replaces no version.
-func (m StandingMember) admits() bool {
+func (m SnapshotMember) admits() bool {
 	return !m.Active && (m.Version == 0 || m.withdrawn) && reflect.DeepEqual(m.Member, ledger.Member{})
 }
 
 // Readmit has a department begin anew, as at its first admission, because the authority
-// says that it has withdrawn the membership: the word of the node that gives the standing
+// says that it has withdrawn the membership: the word of the node that gives the snapshot
 // is not enough.
-func (s *Standing) Readmit(dept exchange.Dept) error {
-	at := slices.IndexFunc(s.Members, func(m StandingMember) bool { return m.Department == dept })
+func (s *Snapshot) Readmit(dept exchange.Dept) error {
+	at := slices.IndexFunc(s.Members, func(m SnapshotMember) bool { return m.Department == dept })
 	if at < 0 || s.Members[at].Active || s.Members[at].Version == 0 {
 		return fmt.Errorf("%w: the snapshot does not list %s as withdrawn", ErrUnproven, dept)
 	}
@@ -167,29 +167,29 @@ func (s *Standing) Readmit(dept exchange.Dept) error {
 	return nil
 }
 
-// ReadStanding decodes a standing.
-func ReadStanding(b []byte) (s Standing, err error) {
+// ReadSnapshot decodes a snapshot.
+func ReadSnapshot(b []byte) (s Snapshot, err error) {
 	if err := json.Unmarshal(b, &s); err != nil {
 		return s, fmt.Errorf("standing: %w", err)
 	}
-	if s.Format != StandingFormat {
-		return s, fmt.Errorf("standing: format is not %q", StandingFormat)
+	if s.Format != SnapshotFormat {
+		return s, fmt.Errorf("standing: format is not %q", SnapshotFormat)
 	}
 	return s, nil
 }
 
 // Member returns a department's standing, or a new one's: without a version.
-func (s Standing) Member(dept exchange.Dept) StandingMember {
-	m := StandingMember{Department: dept, Vote: Absent}
-	if i := slices.IndexFunc(s.Members, func(m StandingMember) bool { return m.Department == dept }); i >= 0 {
+func (s Snapshot) Member(dept exchange.Dept) SnapshotMember {
+	m := SnapshotMember{Department: dept, Vote: Absent}
+	if i := slices.IndexFunc(s.Members, func(m SnapshotMember) bool { return m.Department == dept }); i >= 0 {
 		m = s.Members[i]
 	}
 	m.Pending = m.Pending || !m.Active
 	return m
 }
 
-// Describe returns a sentence for each use, with the names that the standing has.
-func (s Standing) Describe(uses []impact.Use) []lang.Text {
+// Describe returns a sentence for each use, with the names that the snapshot has.
+func (s Snapshot) Describe(uses []impact.Use) []lang.Text {
 	if len(uses) == 0 {
 		return nil
 	}
@@ -202,7 +202,7 @@ func (s Standing) Describe(uses []impact.Use) []lang.Text {
 }
 
 // terms are the members' names, as rules use them.
-func (s Standing) terms() []policy.Term {
+func (s Snapshot) terms() []policy.Term {
 	depts := make([]policy.Term, len(s.Members))
 	for i, m := range s.Members {
 		depts[i] = policy.Term{Code: string(m.Department), ZH: m.Name, EN: m.NameEN}
@@ -211,7 +211,7 @@ func (s Standing) terms() []policy.Term {
 }
 
 // Become is the authority's change that makes a department the member next.
-func (m StandingMember) Become(next ledger.Member) ledger.FactChange {
+func (m SnapshotMember) Become(next ledger.Member) ledger.FactChange {
 	if gone := m.retiring(next.Administrators); len(gone) > 0 {
 		next.RetiredHash = retiredHash(append(gone, m.Retired...))
 	}
@@ -221,21 +221,21 @@ func (m StandingMember) Become(next ledger.Member) ledger.FactChange {
 
 // Certify is the authority's change that puts a department's certificates in force,
 // in the place of those on the ledger.
-func (m StandingMember) Certify(c ledger.Certs) ledger.FactChange {
+func (m SnapshotMember) Certify(c ledger.Certs) ledger.FactChange {
 	c.Pending = m.Pending
 	return ledger.FactChange{Type: ledger.FactCert, Key: string(m.Department), Action: ledger.Set, Replaces: m.CertVersion, Content: canon.MustMarshal(c)}
 }
 
 // NewBaseline is the authority's change that puts a baseline in the place of the one in
-// force. It is read by the members of the standing.
-func (s Standing) NewBaseline(text []byte) (ledger.FactChange, error) {
+// force. It is read by the members of the snapshot.
+func (s Snapshot) NewBaseline(text []byte) (ledger.FactChange, error) {
 	content, err := baselineBundle(text, s.terms())
 	return ledger.FactChange{Type: ledger.FactBaseline, Key: string(exchange.Authority), Action: ledger.Set, Replaces: s.Baseline, Content: content}, err
 }
 
 // Order signs the authority's next frame: all of changes or, when another frame of
 // the authority comes first, none. The parts of a large baseline follow the frame: see SplitOrder.
-func (s Standing) Order(e gm.Engine, key ledger.Signer, now time.Time, changes ...ledger.FactChange) ([]byte, error) {
+func (s Snapshot) Order(e gm.Engine, key ledger.Signer, now time.Time, changes ...ledger.FactChange) ([]byte, error) {
 	last, err := digest(s.Last)
 	if err != nil {
 		return nil, err

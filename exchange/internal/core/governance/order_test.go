@@ -29,22 +29,22 @@ func TestProven(t *testing.T) {
 	withdrawal := authority.told(t, origin, exchange.Authority, ledger.FactChange{Type: ledger.FactMember, Key: string(dept), Action: ledger.Withdraw})
 	for _, c := range []struct {
 		what   string
-		told   StandingMember
+		told   SnapshotMember
 		proofs []ledger.Signed
 		serial uint64 // of the change that is signed, 0 when none is
 	}{
-		{"as it is", StandingMember{Member: two, Active: true, Version: 9, Serial: 2}, []ledger.Signed{signed(2, two)}, 3},
-		{"the one before: the ledger has had its next serial", StandingMember{Member: one, Active: true, Version: 9, Serial: 1}, []ledger.Signed{signed(1, one)}, 2},
-		{"the one before under the serial of now", StandingMember{Member: one, Active: true, Version: 9, Serial: 2}, []ledger.Signed{signed(1, one), signed(2, two)}, 0},
-		{"never signed", StandingMember{Member: two, Active: true, Version: 9, Serial: 1}, []ledger.Signed{signed(1, one)}, 0},
-		{"active and nowhere", StandingMember{Member: two, Active: true}, nil, 0},
-		{"never a member", StandingMember{}, nil, 1},
-		{"never a member, and yet with a name", StandingMember{Member: two}, nil, 0},
-		{"called withdrawn", StandingMember{Member: two, Version: 9, Serial: 2}, []ledger.Signed{signed(2, two), withdrawal}, 0},
-		{"called withdrawn, with nothing left", StandingMember{Version: 9, Serial: 2}, []ledger.Signed{withdrawal}, 0},
+		{"as it is", SnapshotMember{Member: two, Active: true, Version: 9, Serial: 2}, []ledger.Signed{signed(2, two)}, 3},
+		{"the one before: the ledger has had its next serial", SnapshotMember{Member: one, Active: true, Version: 9, Serial: 1}, []ledger.Signed{signed(1, one)}, 2},
+		{"the one before under the serial of now", SnapshotMember{Member: one, Active: true, Version: 9, Serial: 2}, []ledger.Signed{signed(1, one), signed(2, two)}, 0},
+		{"never signed", SnapshotMember{Member: two, Active: true, Version: 9, Serial: 1}, []ledger.Signed{signed(1, one)}, 0},
+		{"active and nowhere", SnapshotMember{Member: two, Active: true}, nil, 0},
+		{"never a member", SnapshotMember{}, nil, 1},
+		{"never a member, and yet with a name", SnapshotMember{Member: two}, nil, 0},
+		{"called withdrawn", SnapshotMember{Member: two, Version: 9, Serial: 2}, []ledger.Signed{signed(2, two), withdrawal}, 0},
+		{"called withdrawn, with nothing left", SnapshotMember{Version: 9, Serial: 2}, []ledger.Signed{withdrawal}, 0},
 	} {
 		c.told.Department = dept
-		s := Standing{Origin: origin, Members: []StandingMember{c.told}, Signed: c.proofs}
+		s := Snapshot{Origin: origin, Members: []SnapshotMember{c.told}, Signed: c.proofs}
 		change := s.Member(dept).Become(two)
 		err := s.Proven(gm.Emmansun(), []gm.PublicKey{authority.Public()}, []ledger.FactChange{change})
 		if c.serial == 0 != errors.Is(err, ErrUnproven) || err == nil && change.Serial != c.serial {

@@ -8,7 +8,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/ledger"
 	"xinqiao/ledger/parts"
 	"xinqiao/policy/rule"
@@ -57,7 +57,7 @@ func BaselineContent(src parts.Source, f *ledger.Fact) ([]byte, error) {
 	if len(f.Content) > 0 {
 		return f.Content, nil
 	}
-	files, err := grounds.BaselineFiles(src, f)
+	files, err := decision.BaselineFiles(src, f)
 	if err != nil {
 		return nil, err
 	}

@@ -14,7 +14,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/rule"
@@ -27,9 +27,9 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-func emptyStanding() Standing {
+func emptyStanding() Snapshot {
 	zero := fmt.Sprintf("%x", gm.Digest{})
-	return Standing{Origin: "test", Last: zero, Cert: zero, Rules: &RuleStanding{}}
+	return Snapshot{Origin: "test", Last: zero, Cert: zero, Rules: &RuleSnapshot{}}
 }
 
 // baselineOf returns a valid baseline of exactly this size.
@@ -56,7 +56,7 @@ func TestBaselineAtItsLimits(t *testing.T) {
 	t.Parallel()
 	e := gm.Emmansun()
 	s := emptyStanding()
-	s.Members = []StandingMember{{Department: "zhujian", Active: true, Member: ledger.Member{Name: "住建"}}}
+	s.Members = []SnapshotMember{{Department: "zhujian", Active: true, Member: ledger.Member{Name: "住建"}}}
 	if _, err := s.NewBaseline(baselineOf(rule.MaxBaseline + 1)); !strings.Contains(fmt.Sprint(err), "limit") {
 		t.Errorf("over the limit: %v", err)
 	}
@@ -70,7 +70,7 @@ func TestBaselineAtItsLimits(t *testing.T) {
 	}
 	entries := must(OrderEntries(order))
 	tree := must(BaselineTree(e, entries, attached))
-	files := must(grounds.BaselineFiles(tree.Source(e), &ledger.Fact{Commitment: entries[0].Fact.Commitment}))
+	files := must(decision.BaselineFiles(tree.Source(e), &ledger.Fact{Commitment: entries[0].Fact.Commitment}))
 	if !bytes.Equal(files[rule.BaselineFile], text) {
 		t.Error("the order carries another text")
 	}
@@ -128,7 +128,7 @@ func TestBundlesAtTheirLimits(t *testing.T) {
 		}
 		must(bundle.Encode())
 		content, tree, err := bundle.Split(e)
-		back, unread := grounds.SignedBundle(tree.Source(e), &ledger.Fact{Content: content, Commitment: tree.Root})
+		back, unread := decision.SignedBundle(tree.Source(e), &ledger.Fact{Content: content, Commitment: tree.Root})
 		if err != nil || unread != nil || !bytes.Equal(canon.MustMarshal(back), canon.MustMarshal(bundle)) {
 			t.Errorf("%s does not come back from its parts: %v, %v", c.name, err, unread)
 		}

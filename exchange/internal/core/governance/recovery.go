@@ -24,9 +24,9 @@ var (
 	ErrNotLost = errors.New("the majority is not lost")
 )
 
-// StandingNode is what the node that gives a standing has of the ledger: from it the
+// SnapshotNode is what the node that gives a snapshot has of the ledger: from it the
 // authority sees which of several can go on when the majority is lost.
-type StandingNode struct {
+type SnapshotNode struct {
 	Department exchange.Dept `json:"department"`
 	Leader     exchange.Dept `json:"leader"` // that it knows, "" without one
 	Size       uint64        `json:"size"`   // leaves that it has verified
@@ -42,20 +42,20 @@ type Lost struct {
 	Reason   string
 }
 
-// RecoveryOf chooses, from the standings of the nodes that are left, the one whose log
-// is the most recent, and returns its standing and the authority's changes that let it
-// go on alone. Every voter has to be lost or to have given its standing: one that was
+// RecoveryOf chooses, from the snapshots of the nodes that are left, the one whose log
+// is the most recent, and returns its snapshot and the authority's changes that let it
+// go on alone. Every voter has to be lost or to have given its snapshot: one that was
 // overlooked may hold what none of these has.
-func RecoveryOf(standings []Standing, lost Lost) (Standing, []ledger.FactChange, error) {
-	var none Standing
-	if len(standings) == 0 {
+func RecoveryOf(snapshots []Snapshot, lost Lost) (Snapshot, []ledger.FactChange, error) {
+	var none Snapshot
+	if len(snapshots) == 0 {
 		return none, nil, errors.New("no snapshot was given: at least one voter must survive")
 	}
 	slices.Sort(lost.Voters)
 	lost.Voters = slices.Compact(lost.Voters)
-	best, head, chain := standings[0], standings[0].Node, standings[0]
+	best, head, chain := snapshots[0], snapshots[0].Node, snapshots[0]
 	left := map[exchange.Dept]bool{}
-	for _, s := range standings {
+	for _, s := range snapshots {
 		switch n := s.Node; {
 		case s.Origin != best.Origin:
 			return none, nil, fmt.Errorf("%w: the snapshots are from different ledgers, %s and %s",
@@ -113,7 +113,7 @@ func RecoveryOf(standings []Standing, lost Lost) (Standing, []ledger.FactChange,
 
 // majorityLost holds what was said to Raft's own configuration, as the node with the
 // most recent log has it: by it nothing is committed any more.
-func majorityLost(best Standing, left map[exchange.Dept]bool, lost []exchange.Dept) error {
+func majorityLost(best Snapshot, left map[exchange.Dept]bool, lost []exchange.Dept) error {
 	voters, gone := 0, 0
 	for _, m := range best.Members {
 		if m.Vote != Votes && m.Vote != Unsigned {

@@ -48,7 +48,7 @@ func AuthorityKeys(rootDER []byte, list []ledger.Signed, now time.Time) (keys []
 }
 
 // Authority returns the authority's signing certificate in force. ok is false if the snapshot lacks it.
-func (s Standing) Authority() (id cert.Identity, ok bool) {
+func (s Snapshot) Authority() (id cert.Identity, ok bool) {
 	certs, _ := authorityCerts(s.Signed)
 	id, err := cert.Inspect(certs.Sign)
 	return id, err == nil && hex.EncodeToString(id.Fingerprint[:]) == s.Cert
@@ -56,7 +56,7 @@ func (s Standing) Authority() (id cert.Identity, ok bool) {
 
 // RenewAuthority returns the changes that put the authority's next certificates in force. keys are all its signing
 // keys. The changes enable ledger.FeatureRenewals if the renewal is late or moves to a new root.
-func (s Standing) RenewAuthority(e gm.Engine, keys []gm.PublicKey, next ledger.CertPair,
+func (s Snapshot) RenewAuthority(e gm.Engine, keys []gm.PublicKey, next ledger.CertPair,
 	now time.Time) (changes []ledger.FactChange, err error) {
 	held, proof := authorityCerts(s.Signed)
 	current, ok := s.Authority()
@@ -73,12 +73,12 @@ func (s Standing) RenewAuthority(e gm.Engine, keys []gm.PublicKey, next ledger.C
 	if (newRoot || current.NotAfter.Sub(now) < lastDay) && !slices.Contains(s.Features, ledger.FeatureRenewals) {
 		changes = append(changes, ledger.FeatureRenewals.Enable())
 	}
-	own := StandingMember{Department: exchange.Authority, CertVersion: s.CertVersion}
+	own := SnapshotMember{Department: exchange.Authority, CertVersion: s.CertVersion}
 	return append(changes, own.Certify(held.Renew(next))), nil
 }
 
 // AfterRenewal returns the snapshot as it will be after a signed renewal of the authority, which it does not verify.
-func (s Standing) AfterRenewal(e gm.Engine, order []byte) (Standing, error) {
+func (s Snapshot) AfterRenewal(e gm.Engine, order []byte) (Snapshot, error) {
 	var frame ledger.Frame
 	if err := canon.Unmarshal(order, &frame); err != nil {
 		return s, fmt.Errorf("%w: %w", ErrOrder, err)

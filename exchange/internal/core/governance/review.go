@@ -20,7 +20,7 @@ type ReviewAct struct {
 
 // Review returns what by has to put on the ledger to review an emergency. It refuses a
 // review that would not count.
-func (s Standing) Review(a ReviewAct, by exchange.Dept, now time.Time) (ledger.FactChange, error) {
+func (s Snapshot) Review(a ReviewAct, by exchange.Dept, now time.Time) (ledger.FactChange, error) {
 	i := slices.IndexFunc(s.Emergencies, func(e authority.Emergency) bool { return e.ID == a.Emergency })
 	if i < 0 {
 		return ledger.FactChange{}, fmt.Errorf("%w: there is no emergency %q: see xinqiao emergency list", authority.ErrReview, a.Emergency)

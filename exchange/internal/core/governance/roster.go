@@ -29,13 +29,13 @@ type RosterSigning struct {
 // one that was signed. Whoever has not changed keeps their ticket, so their requests in flight stay valid. Whoever is
 // suspended stays so, unless an administrator has already signed this very roster with their reinstatement.
 func NextRoster(
-	e gm.Engine, dept exchange.Dept, dir string, people []authority.Operator, s Standing, now, until time.Time,
+	e gm.Engine, dept exchange.Dept, dir string, people []authority.Operator, s Snapshot, now, until time.Time,
 ) (*RosterSigning, error) {
 	return NextRosterReinstating(e, dept, dir, people, s, now, until)
 }
 
 // NextRosterReinstating is NextRoster, and lifts the suspensions of the given people.
-func NextRosterReinstating(e gm.Engine, dept exchange.Dept, dir string, people []authority.Operator, s Standing,
+func NextRosterReinstating(e gm.Engine, dept exchange.Dept, dir string, people []authority.Operator, s Snapshot,
 	now, until time.Time, reinstate ...exchange.Operator) (*RosterSigning, error) {
 	d, err := newDrafts(e, dept, dir, s, now, until)
 	if err != nil {
@@ -115,10 +115,10 @@ func (d drafts) roster(staff Staff, people []authority.Operator,
 	}
 	r.Change.Unnamed = len(before.Digests) - len(was)
 	kept := slices.Concat(was, staff.Suspended) // the node uses the old tickets until the new ones are in force
-	if m.Version > d.standing.Rules.Bundles[rule.KindRoster].Serial {
-		kept = append(kept, staff.known...) // the standing may be too old to know who is suspended
+	if m.Version > d.snapshot.Rules.Bundles[rule.KindRoster].Serial {
+		kept = append(kept, staff.known...) // the snapshot may be too old to know who is suspended
 	}
-	if Forked(d.dir, rule.KindRoster, d.standing) {
+	if Forked(d.dir, rule.KindRoster, d.snapshot) {
 		kept = append(kept, staff.known...) // the second signer must find it forked too
 	}
 	have := setOf(r.tickets)

@@ -27,7 +27,7 @@ func missingTickets(e gm.Engine, bundle rule.Signed, tickets []authority.Ticket)
 
 // Outdated reports whether dir has a signed file of a kind that is older than the ledger's version, or that can no
 // longer be published because a signer has left or it is Forked.
-func Outdated(dir string, kind rule.Kind, s Standing, now time.Time) bool {
+func Outdated(dir string, kind rule.Kind, s Snapshot, now time.Time) bool {
 	if errors.Is(CheckNotReturned(dir, kind), ErrReturned) { // it has overwritten the version in force
 		return true
 	}

@@ -27,7 +27,7 @@ type Staff struct {
 }
 
 // ReadStaff compares the tickets in a rules directory with the ledger.
-func ReadStaff(e gm.Engine, dir string, s Standing) (staff Staff, err error) {
+func ReadStaff(e gm.Engine, dir string, s Snapshot) (staff Staff, err error) {
 	if s.Rules == nil {
 		return staff, errNoRules
 	}
@@ -35,7 +35,7 @@ func ReadStaff(e gm.Engine, dir string, s Standing) (staff Staff, err error) {
 		return staff, err
 	}
 	held := s.Rules.Bundles[rule.KindRoster]
-	published, m, err := ReadSigned(dir, rule.KindRoster) // the standing omits a roster that has expired
+	published, m, err := ReadSigned(dir, rule.KindRoster) // the snapshot omits a roster that has expired
 	if held.Content != nil {
 		published, m, err = rule.DecodeSigned(held.Content)
 	}

@@ -24,7 +24,7 @@ func TestOnlyAReinstatementLiftsASuspension(t *testing.T) {
 		}
 	}
 	e, dir, now := gm.Emmansun(), t.TempDir(), time.Now()
-	member := StandingMember{Department: "zhujian", Active: true}
+	member := SnapshotMember{Department: "zhujian", Active: true}
 	var keys []*keyring.Keyring
 	for _, role := range []exchange.AdminRole{exchange.OwnerAdmin, exchange.SecurityAdmin} {
 		k, err := keyring.Generate(e)
@@ -33,16 +33,16 @@ func TestOnlyAReinstatementLiftsASuspension(t *testing.T) {
 			exchange.Administrator{ID: string(role), Role: role, Key: rule.AdminKey(k.SignPublic())})
 	}
 	var held HeldBundle
-	standing := func() Standing {
-		return Standing{Origin: "test", Members: []StandingMember{member},
-			Rules: &RuleStanding{Bundles: map[rule.Kind]HeldBundle{rule.KindRoster: held}}}
+	snapshot := func() Snapshot {
+		return Snapshot{Origin: "test", Members: []SnapshotMember{member},
+			Rules: &RuleSnapshot{Bundles: map[rule.Kind]HeldBundle{rule.KindRoster: held}}}
 	}
 	// publish renews the roster with a colleague and people, and returns the tickets under which these serve.
 	publish := func(people []authority.Operator, reinstate ...exchange.Operator) []authority.Ticket {
 		t.Helper()
 		for _, k := range keys {
 			next, err := NextRosterReinstating(e, "zhujian", dir,
-				append(people, authority.Operator{ID: "colleague", Role: "clerk"}), standing(), now, now.Add(time.Hour),
+				append(people, authority.Operator{ID: "colleague", Role: "clerk"}), snapshot(), now, now.Add(time.Hour),
 				reinstate...)
 			check(err)
 			check(next.Sign(k))
@@ -52,7 +52,7 @@ func TestOnlyAReinstatementLiftsASuspension(t *testing.T) {
 		check(err)
 		held.Serial = m.Version
 		held.Content, err = signed.Encode()
-		staff, unread := ReadStaff(e, dir, standing())
+		staff, unread := ReadStaff(e, dir, snapshot())
 		check(errors.Join(err, unread))
 		return slices.DeleteFunc(staff.Serving, func(t authority.Ticket) bool { return t.Operator == "colleague" })
 	}
@@ -84,12 +84,12 @@ func TestOnlyAReinstatementLiftsASuspension(t *testing.T) {
 	digest := publish(joined)[0].Digest(e)
 	held.Struck = append(held.Struck, digest[:])
 	dir = backup
-	_, err := NextRoster(e, "zhujian", dir, joined, standing(), now, now.Add(time.Hour))
+	_, err := NextRoster(e, "zhujian", dir, joined, snapshot(), now, now.Add(time.Hour))
 	if err == nil || !strings.Contains(err.Error(), "may concern c, d:") {
 		t.Errorf("signing without the suspended person's ticket: %v", err)
 	}
-	next, err := NextRosterReinstating(e, "zhujian", dir, joined[1:], standing(), now, now.Add(time.Hour), "d")
-	if err != nil || len(next.Change.Added) != 1 || !Outdated(dir, rule.KindRoster, standing(), now) {
+	next, err := NextRosterReinstating(e, "zhujian", dir, joined[1:], snapshot(), now, now.Add(time.Hour), "d")
+	if err != nil || len(next.Change.Added) != 1 || !Outdated(dir, rule.KindRoster, snapshot(), now) {
 		t.Errorf("vouching for the other: %+v, %v", next, err)
 	}
 }

@@ -19,7 +19,7 @@ import (
 
 // RuleBook is what a department's rule files say, read as the exchange reads them.
 type RuleBook struct {
-	Words        rule.Vocabulary
+	Vocabulary   rule.Vocabulary
 	Baseline     policy.Baseline
 	Rules        []policy.Rule // none for a department that only asks
 	Restrictions policy.Restrictions
@@ -32,9 +32,9 @@ func (b RuleBook) Instead(rules map[string][]byte) (RuleBook, error) {
 	if len(rules) == 0 {
 		return b, nil
 	}
-	words := b.Words
-	words.Published = true
-	parsed, err := rule.ParseBundle(rules, words)
+	vocabulary := b.Vocabulary
+	vocabulary.Published = true
+	parsed, err := rule.ParseBundle(rules, vocabulary)
 	b.Rules = parsed.Rules
 	return b, err
 }
@@ -44,8 +44,8 @@ var errNoRules = errors.New("the snapshot contains no rules: export it with xinq
 // Parse reads a department's rules, if it has any, and its restrictions by the book's words.
 func (b *RuleBook) Parse(dept exchange.Dept, rules, restrictions map[string][]byte) error {
 	var problems []error
-	parse := func(files map[string][]byte, words rule.Vocabulary) rule.Bundle {
-		parsed, err := rule.ParseBundle(files, words)
+	parse := func(files map[string][]byte, vocabulary rule.Vocabulary) rule.Bundle {
+		parsed, err := rule.ParseBundle(files, vocabulary)
 		if err == nil && parsed.Owner() != dept {
 			err = fmt.Errorf("%w: the rules belong to %s, not %s", rule.ErrBundle, parsed.Owner(), dept)
 		}
@@ -53,9 +53,9 @@ func (b *RuleBook) Parse(dept exchange.Dept, rules, restrictions map[string][]by
 		return parsed
 	}
 	if len(rules) > 0 {
-		b.Rules = parse(rules, b.Words).Rules
+		b.Rules = parse(rules, b.Vocabulary).Rules
 	}
-	published := b.Words
+	published := b.Vocabulary
 	published.Published = true
 	if own := parse(restrictions, published); own.Restrictions != nil {
 		b.Restrictions = *own.Restrictions
@@ -63,26 +63,27 @@ func (b *RuleBook) Parse(dept exchange.Dept, rules, restrictions map[string][]by
 	return errors.Join(problems...)
 }
 
-// LoadBaseline takes members and baseline from the standing. A department that is about to join
+// LoadBaseline takes members and baseline from the snapshot. A department that is about to join
 // stands in none.
-func (b *RuleBook) LoadBaseline(self exchange.Dept, s Standing) error {
-	b.Words.Depts = s.terms()
+func (b *RuleBook) LoadBaseline(self exchange.Dept, s Snapshot) error {
+	b.Vocabulary.Depts = s.terms()
 	if s.Member(self).Name == "" {
-		b.Words.Depts = append(b.Words.Depts, policy.Term{Code: string(self), ZH: string(self), EN: string(self)})
+		b.Vocabulary.Depts = append(b.Vocabulary.Depts, policy.Term{Code: string(self), ZH: string(self),
+			EN: string(self)})
 	}
 	if s.Rules == nil {
 		return errNoRules
 	}
 	if s.Rules.Parsed != nil {
 		b.Baseline = *s.Rules.Parsed
-		b.Words = b.Words.WithBaseline(b.Baseline)
+		b.Vocabulary = b.Vocabulary.WithBaseline(b.Baseline)
 		return nil
 	}
 	files, err := rule.DecodeBundle(s.Rules.Baseline)
 	if err != nil {
 		return err
 	}
-	published := b.Words
+	published := b.Vocabulary
 	published.Published = true
 	bundle, err := rule.ParseBundle(files, published)
 	if err != nil {
@@ -92,13 +93,13 @@ func (b *RuleBook) LoadBaseline(self exchange.Dept, s Standing) error {
 		return fmt.Errorf("%w: no baseline", rule.ErrBundle)
 	}
 	b.Baseline = *bundle.Baseline
-	b.Words = b.Words.WithBaseline(b.Baseline)
+	b.Vocabulary = b.Vocabulary.WithBaseline(b.Baseline)
 	return nil
 }
 
-// RuleStanding is what the rules of the department whose node gives the standing go by,
+// RuleSnapshot is what the rules of the department whose node gives the snapshot go by,
 // and what the ledger has of them.
-type RuleStanding struct {
+type RuleSnapshot struct {
 	Baseline []byte                   `json:"baseline"` // see BaselineContent
 	Bundles  map[rule.Kind]HeldBundle `json:"bundles,omitempty"`
 	// Systems are the configured calling systems, to be signed, and SystemsError says why there are none.
@@ -129,14 +130,14 @@ func (b HeldBundle) Suspended() map[gm.Digest]bool {
 	return set
 }
 
-// FoundingStanding is the standing of a ledger as it was founded, for whoever has no node
+// GenesisSnapshot is the snapshot of a ledger as it was founded, for whoever has no node
 // to ask.
-func FoundingStanding(path string) (Standing, error) {
+func GenesisSnapshot(path string) (Snapshot, error) {
 	g, err := ReadGenesis(path)
 	if err != nil {
-		return Standing{}, err
+		return Snapshot{}, err
 	}
-	s := Standing{Format: StandingFormat, Origin: g.Origin, Rules: &RuleStanding{}}
+	s := Snapshot{Format: SnapshotFormat, Origin: g.Origin, Rules: &RuleSnapshot{}}
 	var tree parts.Tree // of the baseline
 	for _, raw := range g.Frames {
 		var f ledger.Frame
@@ -164,7 +165,7 @@ func FoundingStanding(path string) (Standing, error) {
 				if err != nil {
 					return s, fmt.Errorf("genesis: %w", err)
 				}
-				s.Members = append(s.Members, StandingMember{Department: exchange.Dept(e.Fact.Key), Member: m, Active: true, Vote: Absent})
+				s.Members = append(s.Members, SnapshotMember{Department: exchange.Dept(e.Fact.Key), Member: m, Active: true, Vote: Absent})
 				s.Signed = append(s.Signed, signed)
 			}
 		}
@@ -172,10 +173,10 @@ func FoundingStanding(path string) (Standing, error) {
 	return s, nil
 }
 
-// Vouched refuses a standing by which others sign for a department than the authority of
+// Vouched refuses a snapshot by which others sign for a department than the authority of
 // the genesis has admitted: what they signed would be shown as the department's own. A
 // department that is told to be no member has nobody who signs.
-func (s Standing) Vouched(genesis string, dept exchange.Dept, now time.Time) error {
+func (s Snapshot) Vouched(genesis string, dept exchange.Dept, now time.Time) error {
 	a, err := ReadAnchors(genesis, now)
 	if err != nil {
 		return err

@@ -18,26 +18,26 @@ import (
 	"xinqiao/policy/profile"
 )
 
-// ShareStanding is what the ledger holds of share requests and of the grants that
+// ShareSnapshot is what the ledger holds of share requests and of the grants that
 // came of them, as it is needed to follow them without a node.
-type ShareStanding struct {
+type ShareSnapshot struct {
 	Profile  profile.Ref     `json:"profile"`            // of the baseline
 	Calendar []calendar.Year `json:"calendar,omitempty"` // likewise
-	Grants   []StandingGrant `json:"grants"`
-	Steps    []StandingStep  `json:"steps,omitempty"` // in the ledger's order
+	Grants   []SnapshotGrant `json:"grants"`
+	Steps    []SnapshotStep  `json:"steps,omitempty"` // in the ledger's order
 	// Codes are the members' unified social credit codes, which say where they are.
 	Codes map[exchange.Dept]string `json:"codes,omitempty"`
 }
 
-// StandingGrant is one share grant.
-type StandingGrant struct {
+// SnapshotGrant is one share grant.
+type SnapshotGrant struct {
 	Content []byte        `json:"content"` // authority.Grant
 	By      exchange.Dept `json:"by"`      // who set or withdrew it
 	Active  bool          `json:"active"`
 }
 
-// StandingStep is one step of a share request.
-type StandingStep struct {
+// SnapshotStep is one step of a share request.
+type SnapshotStep struct {
 	Content []byte        `json:"content"` // authority.Step
 	By      exchange.Dept `json:"by"`
 	At      time.Time     `json:"at"`
@@ -54,12 +54,12 @@ type terms struct {
 
 // follow tells the story of each share request. A step that could not be taken when it
 // came, because another was faster or somebody tried, is no part of it.
-func (s ShareStanding) follow() ([]authority.Share, terms, error) {
+func (s ShareSnapshot) follow() ([]authority.Share, terms, error) {
 	return s.trace(func(_, _ int) {})
 }
 
 // trace is follow. It calls counts with the index of a request and that of each step in its story.
-func (s ShareStanding) trace(counts func(share, step int)) ([]authority.Share, terms, error) {
+func (s ShareSnapshot) trace(counts func(share, step int)) ([]authority.Share, terms, error) {
 	var by terms
 	var err error
 	if by.days, err = calendar.Shipped().With(s.Calendar...); err != nil {
@@ -143,8 +143,8 @@ type ShareAct struct {
 }
 
 // Act returns what by has to put on the ledger for the step a, in this order, and the
-// id of the request. It refuses a step that cannot be taken by this standing.
-func (s ShareStanding) Act(a ShareAct, by exchange.Dept, now time.Time) (id string, changes []ledger.FactChange, err error) {
+// id of the request. It refuses a step that cannot be taken by this snapshot.
+func (s ShareSnapshot) Act(a ShareAct, by exchange.Dept, now time.Time) (id string, changes []ledger.FactChange, err error) {
 	shares, terms, err := s.follow()
 	if err != nil {
 		return "", nil, err
@@ -186,7 +186,7 @@ func (s ShareStanding) Act(a ShareAct, by exchange.Dept, now time.Time) (id stri
 }
 
 // take returns the changes of a further step.
-func (s ShareStanding) take(share authority.Share, t authority.Taken, narrow *Narrowing, days calendar.Calendar) (
+func (s ShareSnapshot) take(share authority.Share, t authority.Taken, narrow *Narrowing, days calendar.Calendar) (
 	[]ledger.FactChange, error) {
 	changes, err := s.complete(&t.Step, share)
 	if err == nil && narrow != nil && t.Kind == authority.StepEnd {
@@ -224,7 +224,7 @@ func withStep(changes []ledger.FactChange, step authority.Step, share authority.
 
 // complete adds to a step what follows from the request, and returns what becomes of
 // the grant by it: the step says so, the grant does it.
-func (s ShareStanding) complete(step *authority.Step, share authority.Share) ([]ledger.FactChange, error) {
+func (s ShareSnapshot) complete(step *authority.Step, share authority.Share) ([]ledger.FactChange, error) {
 	step.Request = share.Wanted.ID
 	if step.Wanted != nil {
 		step.Wanted.ID = share.Wanted.ID
@@ -243,7 +243,7 @@ func (s ShareStanding) complete(step *authority.Step, share authority.Share) ([]
 }
 
 // provide finds the grant that an earlier attempt has left, or makes it.
-func (s ShareStanding) provide(step *authority.Step, share authority.Share) ([]ledger.FactChange, error) {
+func (s ShareSnapshot) provide(step *authority.Step, share authority.Share) ([]ledger.FactChange, error) {
 	for _, g := range s.Grants {
 		if grant, err := authority.DecodeGrant(g.Content); err == nil && g.Active && share.Provides(grant) {
 			step.Grant = grant.ID
@@ -257,7 +257,7 @@ func (s ShareStanding) provide(step *authority.Step, share authority.Share) ([]l
 }
 
 // withdraw ends every grant that came of the request.
-func (s ShareStanding) withdraw(share authority.Share) (changes []ledger.FactChange) {
+func (s ShareSnapshot) withdraw(share authority.Share) (changes []ledger.FactChange) {
 	for _, g := range s.Grants {
 		if !g.Active || !bytes.Contains(g.Content, share.Wanted.ID[:]) { // cheaper than decoding
 			continue
@@ -280,7 +280,7 @@ func grantChange(g authority.Grant) (ledger.FactChange, error) {
 }
 
 // DueWithdrawals returns the changes that withdraw a provider's grants whose request is no longer agreed.
-func (s ShareStanding) DueWithdrawals(provider exchange.Dept) (changes []ledger.FactChange, err error) {
+func (s ShareSnapshot) DueWithdrawals(provider exchange.Dept) (changes []ledger.FactChange, err error) {
 	shares, _, err := s.follow()
 	for _, share := range shares {
 		agreed := share.State == authority.ShareAgreed || share.State == authority.ShareProvided

@@ -56,7 +56,7 @@ type ShareStepInfo struct {
 }
 
 // Shares lists the share requests and the grants without one, as they stand at now.
-func (s ShareStanding) Shares(now time.Time) ([]ShareInfo, error) {
+func (s ShareSnapshot) Shares(now time.Time) ([]ShareInfo, error) {
 	shares, terms, err := s.follow()
 	if err != nil {
 		return nil, err

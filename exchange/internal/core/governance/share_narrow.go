@@ -29,7 +29,7 @@ func (n Narrowing) Apply(items []policy.GrantItem) (kept []policy.GrantItem) {
 }
 
 // narrower returns the change that sets the narrower grant, or none if an earlier attempt has set it.
-func (s ShareStanding) narrower(share authority.Share, n Narrowing, by exchange.Dept) ([]ledger.FactChange, error) {
+func (s ShareSnapshot) narrower(share authority.Share, n Narrowing, by exchange.Dept) ([]ledger.FactChange, error) {
 	next := share.Wanted
 	next.Items = n.Apply(next.Items)
 	if by != next.Provider || share.State != authority.ShareProvided || len(s.withdraw(share)) == 0 ||

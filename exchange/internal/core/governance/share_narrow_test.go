@@ -11,8 +11,8 @@ import (
 	"xinqiao/policy/authority"
 )
 
-// foundedGrant returns a standing with one grant of the sharing authority, and the grant's ID.
-func foundedGrant(t *testing.T) (*ShareStanding, string) {
+// foundedGrant returns a snapshot with one grant of the sharing authority, and the grant's ID.
+func foundedGrant(t *testing.T) (*ShareSnapshot, string) {
 	t.Helper()
 	g, err := CharterGrant{Provider: "holder", Requester: "asker", Item: "civil/record", Scenario: "s", Basis: "b",
 		Views: []string{"name:value", "born:value", "born:exists"}, Purposes: []exchange.Purpose{"housing"},
@@ -21,22 +21,22 @@ func foundedGrant(t *testing.T) (*ShareStanding, string) {
 	if err := errors.Join(err, encodeErr); err != nil {
 		t.Fatal(err)
 	}
-	s := &ShareStanding{}
+	s := &ShareSnapshot{}
 	s.commit(exchange.Authority, change)
 	return s, change.Key
 }
 
-func (s *ShareStanding) commit(by exchange.Dept, changes ...ledger.FactChange) {
+func (s *ShareSnapshot) commit(by exchange.Dept, changes ...ledger.FactChange) {
 	for _, c := range changes {
 		switch {
 		case c.Type == ledger.FactStep:
-			s.Steps = append(s.Steps, StandingStep{Content: c.Content, By: by, At: time.Now()})
+			s.Steps = append(s.Steps, SnapshotStep{Content: c.Content, By: by, At: time.Now()})
 		case c.Action == ledger.Set:
-			s.Grants = append(s.Grants, StandingGrant{c.Content, by, true})
+			s.Grants = append(s.Grants, SnapshotGrant{c.Content, by, true})
 		default:
 			for i, have := range s.Grants {
 				if g, _ := authority.DecodeGrant(have.Content); ledger.ID(g.ID).String() == c.Key {
-					s.Grants[i] = StandingGrant{have.Content, by, false}
+					s.Grants[i] = SnapshotGrant{have.Content, by, false}
 				}
 			}
 		}

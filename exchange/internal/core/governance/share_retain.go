@@ -25,7 +25,7 @@ const (
 )
 
 // phases returns a function that tells how far a request has come.
-func (s ShareStanding) phases(now time.Time) func(authority.Share) sharePhase {
+func (s ShareSnapshot) phases(now time.Time) func(authority.Share) sharePhase {
 	granted := map[authority.ID]bool{}
 	for _, g := range s.Grants {
 		// Without its request, an ended grant that is still listed would look as if nobody had applied for it.
@@ -45,7 +45,7 @@ func (s ShareStanding) phases(now time.Time) func(authority.Share) sharePhase {
 }
 
 // pendingOf counts the pending requests that a department has opened.
-func (s ShareStanding) pendingOf(shares []authority.Share, dept exchange.Dept, now time.Time) (n int) {
+func (s ShareSnapshot) pendingOf(shares []authority.Share, dept exchange.Dept, now time.Time) (n int) {
 	phase := s.phases(now)
 	for _, share := range shares {
 		if len(share.Steps) > 0 && share.Steps[0].By == dept && phase(share) == sharePending {
@@ -57,7 +57,7 @@ func (s ShareStanding) pendingOf(shares []authority.Share, dept exchange.Dept, n
 
 // Retained reports which of the steps a node has to keep in memory. Their number does not grow with the years, and no
 // department can displace the requests of another. A step that counts in no request is dropped.
-func (s ShareStanding) Retained(now time.Time) ([]bool, error) {
+func (s ShareSnapshot) Retained(now time.Time) ([]bool, error) {
 	steps := map[int][]int{} // by request
 	shares, _, err := s.trace(func(share, step int) { steps[share] = append(steps[share], step) })
 	if err != nil {

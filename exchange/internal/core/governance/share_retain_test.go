@@ -20,7 +20,7 @@ func wantedBy(requester exchange.Dept) *CharterGrant {
 }
 
 // addRequests adds share requests, and has the requester end each if ended is set.
-func addRequests(t *testing.T, s *ShareStanding, requester exchange.Dept, n int, ended bool) {
+func addRequests(t *testing.T, s *ShareSnapshot, requester exchange.Dept, n int, ended bool) {
 	t.Helper()
 	for range n {
 		g, err := wantedBy(requester).grant()
@@ -40,7 +40,7 @@ func addRequests(t *testing.T, s *ShareStanding, requester exchange.Dept, n int,
 	}
 }
 
-func retain(t *testing.T, s ShareStanding) ShareStanding {
+func retain(t *testing.T, s ShareSnapshot) ShareSnapshot {
 	t.Helper()
 	keep, err := s.Retained(time.Now())
 	if err != nil {
@@ -58,7 +58,7 @@ func retain(t *testing.T, s ShareStanding) ShareStanding {
 
 func TestAFloodOfRequestsDisplacesNobodyElses(t *testing.T) {
 	t.Parallel()
-	s := &ShareStanding{}
+	s := &ShareSnapshot{}
 	addRequests(t, s, "quiet", 1, true)
 	addRequests(t, s, "quiet", 1, false)
 	addRequests(t, s, "busy", 257, true)
@@ -76,7 +76,7 @@ func TestAFloodOfRequestsDisplacesNobodyElses(t *testing.T) {
 	}
 	want := slices.Concat(s.Steps[:3], s.Steps[5:]) // without the first that busy has ended
 	addRequests(t, s, "busy", 1, false)
-	s.Steps = append(s.Steps, StandingStep{Content: s.Steps[1].Content, By: "stranger"})
+	s.Steps = append(s.Steps, SnapshotStep{Content: s.Steps[1].Content, By: "stranger"})
 	if diff := cmp.Diff(want, retain(t, *s).Steps); diff != "" {
 		t.Error(diff)
 	}

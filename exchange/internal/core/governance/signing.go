@@ -46,7 +46,7 @@ type Signing struct {
 	dir       string
 	engine    gm.Engine
 	now       time.Time
-	known     []exchange.Administrator // none where the standing does not have the department yet
+	known     []exchange.Administrator // none where the snapshot does not have the department yet
 }
 
 // RenewalWindow is how long before its end a bundle may be signed again without a change.
@@ -65,13 +65,13 @@ type drafts struct {
 	engine     gm.Engine
 	dept       exchange.Dept
 	dir        string
-	standing   Standing
+	snapshot   Snapshot
 	now, until time.Time                // what is begun is valid from an hour ago, since clocks differ, until until
-	known      []exchange.Administrator // none where the standing does not have the department yet
+	known      []exchange.Administrator // none where the snapshot does not have the department yet
 }
 
-func newDrafts(e gm.Engine, dept exchange.Dept, dir string, s Standing, now, until time.Time) (drafts, error) {
-	d := drafts{engine: e, dept: dept, dir: dir, standing: s, now: now, until: until}
+func newDrafts(e gm.Engine, dept exchange.Dept, dir string, s Snapshot, now, until time.Time) (drafts, error) {
+	d := drafts{engine: e, dept: dept, dir: dir, snapshot: s, now: now, until: until}
 	if s.Rules == nil {
 		return d, errNoRules
 	}
@@ -83,7 +83,7 @@ func newDrafts(e gm.Engine, dept exchange.Dept, dir string, s Standing, now, unt
 
 // Signings returns what of the rules in dir waits for a signature: texts that differ from
 // the newest signed ones, on the ledger as s has it or in dir, and bundles that end soon.
-func Signings(e gm.Engine, dept exchange.Dept, dir string, s Standing, now, until time.Time) (list []Signing, err error) {
+func Signings(e gm.Engine, dept exchange.Dept, dir string, s Snapshot, now, until time.Time) (list []Signing, err error) {
 	d, err := newDrafts(e, dept, dir, s, now, until)
 	if err != nil {
 		return nil, err
@@ -105,7 +105,7 @@ func Signings(e gm.Engine, dept exchange.Dept, dir string, s Standing, now, unti
 }
 
 // RuleSigning returns the given rule files, in place of those in dir, if they need a signature, or nil.
-func RuleSigning(e gm.Engine, dept exchange.Dept, dir string, files map[string][]byte, s Standing,
+func RuleSigning(e gm.Engine, dept exchange.Dept, dir string, files map[string][]byte, s Snapshot,
 	now, until time.Time) (*Signing, error) {
 	d, err := newDrafts(e, dept, dir, s, now, until)
 	if err != nil {
@@ -117,11 +117,11 @@ func RuleSigning(e gm.Engine, dept exchange.Dept, dir string, files map[string][
 // last returns the newest signed bundle of a kind, zero if there is none that counts, and
 // whether its signatures prove it.
 func (d drafts) last(kind rule.Kind) (last rule.Signed, was rule.Manifest, proven bool, err error) {
-	last, was, err = newestSigned(d.dir, kind, d.standing, d.now)
+	last, was, err = newestSigned(d.dir, kind, d.snapshot, d.now)
 	if err != nil {
 		return last, was, false, err
 	}
-	proven = signedBefore(d.engine, d.dept, kind, last, was, d.standing.Origin, d.known)
+	proven = signedBefore(d.engine, d.dept, kind, last, was, d.snapshot.Origin, d.known)
 	if !proven && len(d.known) > 0 {
 		return rule.Signed{}, rule.Manifest{}, false, nil
 	}
@@ -138,14 +138,14 @@ func (d drafts) next(kind rule.Kind, files map[string][]byte) (*Signing, error) 
 		return nil, err
 	}
 	// An outdated file cannot be published, so it is signed again even if nothing differs from the ledger.
-	same := maps.EqualFunc(last.Files, files, bytes.Equal) && !Outdated(d.dir, kind, d.standing, d.now)
-	if kind == rule.KindSystems && was.Version > d.standing.Rules.Bundles[kind].Serial {
+	same := maps.EqualFunc(last.Files, files, bytes.Equal) && !Outdated(d.dir, kind, d.snapshot, d.now)
+	if kind == rule.KindSystems && was.Version > d.snapshot.Rules.Bundles[kind].Serial {
 		same = same && d.now.Sub(time.Unix(was.NotBefore, 0)) <= rule.PublishWithin // it never comes up for renewal
 	}
 	if same && (was.Version == 0 || d.now.Add(RenewalWindow).Before(time.Unix(was.NotAfter, 0))) {
 		return nil, nil // nothing was written, or nothing has changed
 	}
-	m := rule.Manifest{Origin: d.standing.Origin, Publisher: d.dept, Kind: kind, Version: max(d.standing.Rules.Bundles[kind].Serial, was.Version) + 1,
+	m := rule.Manifest{Origin: d.snapshot.Origin, Publisher: d.dept, Kind: kind, Version: max(d.snapshot.Rules.Bundles[kind].Serial, was.Version) + 1,
 		NotBefore: d.now.Add(-ClockSkewAllowance).Unix(), NotAfter: d.until.Unix()}
 	next := &Signing{Kind: kind, Files: files, dir: d.dir, engine: d.engine, now: d.now, known: d.known}
 	if proven {
@@ -250,7 +250,7 @@ func (s *Signing) write(next rule.Signed) error {
 
 // newestSigned returns the newest bundle of a kind that is there; none is zero.
 func newestSigned(
-	dir string, kind rule.Kind, s Standing, now time.Time,
+	dir string, kind rule.Kind, s Snapshot, now time.Time,
 ) (last rule.Signed, m rule.Manifest, err error) {
 	if last, m, err = ReadSigned(dir, kind); err != nil {
 		return last, m, err
@@ -267,7 +267,7 @@ func newestSigned(
 
 // disowns reports whether a bundle is not published yet, and one of its signers has left. It never will be published,
 // and their key may have been stolen, so nothing is compared with it.
-func (s Standing) disowns(b rule.Signed, m rule.Manifest, now time.Time) bool {
+func (s Snapshot) disowns(b rule.Signed, m rule.Manifest, now time.Time) bool {
 	left := func(a exchange.Administrator) bool { return !a.SignsAt(now) && b.SignedBy(a.Key) }
 	return m.Version > s.Rules.Bundles[m.Kind].Serial && slices.ContainsFunc(s.Member(m.Publisher).Administrators, left)
 }

@@ -38,7 +38,7 @@ type Move struct {
 }
 
 // Entry returns a department's catalogue entry of an item, or a zero one.
-func (c *CatalogueStanding) Entry(dept exchange.Dept, item exchange.Item) CatalogueEntry {
+func (c *CatalogueSnapshot) Entry(dept exchange.Dept, item exchange.Item) CatalogueEntry {
 	i := slices.IndexFunc(c.Items, func(e CatalogueEntry) bool { return e.Holder == dept && e.Item == item })
 	if i < 0 {
 		return CatalogueEntry{}
@@ -47,7 +47,7 @@ func (c *CatalogueStanding) Entry(dept exchange.Dept, item exchange.Item) Catalo
 }
 
 // Movable returns what a department has published and not given up, and what it has taken over, published or not.
-func (s Standing) Movable(dept exchange.Dept) ([]exchange.Item, []exchange.Matter) {
+func (s Snapshot) Movable(dept exchange.Dept) ([]exchange.Item, []exchange.Matter) {
 	items, matters := s.inherited(dept)
 	for _, e := range s.Catalogue.Items {
 		if e.Holder == dept && e.State != ItemMoved {
@@ -61,7 +61,7 @@ func (s Standing) Movable(dept exchange.Dept) ([]exchange.Item, []exchange.Matte
 }
 
 // inherited returns what has moved to a department, and not on to another.
-func (s Standing) inherited(dept exchange.Dept) (map[exchange.Item]bool, map[exchange.Matter]bool) {
+func (s Snapshot) inherited(dept exchange.Dept) (map[exchange.Item]bool, map[exchange.Matter]bool) {
 	items := map[exchange.Item]bool{}
 	matters := map[exchange.Matter]bool{}
 	for from, moved := range s.Successions {
@@ -81,7 +81,7 @@ func (s Standing) inherited(dept exchange.Dept) (map[exchange.Item]bool, map[exc
 
 // Succeed returns the authority's changes for a move. The catalogue review comes first: every access names its version,
 // so from that entry on the ledger commits no response of the old holder that ignores it.
-func (s Standing) Succeed(m Move) ([]ledger.FactChange, error) {
+func (s Snapshot) Succeed(m Move) ([]ledger.FactChange, error) {
 	if err := s.checkMove(m); err != nil {
 		return nil, err
 	}
@@ -103,7 +103,7 @@ func (s Standing) Succeed(m Move) ([]ledger.FactChange, error) {
 	return changes, nil
 }
 
-func (s Standing) checkMove(m Move) error {
+func (s Snapshot) checkMove(m Move) error {
 	switch {
 	case m.To == m.From || !s.Member(m.To).Active:
 		return exchange.Errorf("the successor %s must be another department, and a member", m.To)
@@ -128,7 +128,7 @@ func (s Standing) checkMove(m Move) error {
 
 // after returns the successions once a move is recorded. What moves back leaves its new holder's succession, so that
 // chains have no cycle.
-func (s Standing) after(m Move) ledger.Successions {
+func (s Snapshot) after(m Move) ledger.Successions {
 	all := ledger.Successions{}
 	maps.Copy(all, s.Successions)
 	all[m.From] = ledger.Succession{Document: m.Document, Items: withMoves(all[m.From].Items, m.Items, m.To),
@@ -151,7 +151,7 @@ func withMoves[Name comparable](moves map[Name]exchange.Dept, names []Name, to e
 
 // reviewAfter returns the catalogue review of one side of a move. The old holder gets an objection to every version.
 // An item that moves back stays out of force in its old version, whose source is outdated by now.
-func (s Standing) reviewAfter(m Move, dept exchange.Dept) (ledger.FactChange, error) {
+func (s Snapshot) reviewAfter(m Move, dept exchange.Dept) (ledger.FactChange, error) {
 	was := s.reviewOf(dept)
 	next := catalogue.Review{Suite: gm.Suite, Seen: was.Seen, Objections: slices.Clone(was.Objections)}
 	if len(next.Seen) == 0 {
@@ -176,7 +176,7 @@ func (s Standing) reviewAfter(m Move, dept exchange.Dept) (ledger.FactChange, er
 }
 
 // movedSoFar returns the content on which a change builds, if that records an earlier succession.
-func (s Standing) movedSoFar(c ledger.FactChange) (told []byte, builds bool) {
+func (s Snapshot) movedSoFar(c ledger.FactChange) (told []byte, builds bool) {
 	dept := exchange.Dept(c.Key)
 	switch c.Type {
 	case ledger.FactSuccession:
@@ -190,7 +190,7 @@ func (s Standing) movedSoFar(c ledger.FactChange) (told []byte, builds bool) {
 }
 
 // Affected returns the grants in force and the matter definitions that depend on what a move takes away.
-func (s Standing) Affected(m Move, now time.Time) (grants []ShareInfo, matters []matter.Definition, err error) {
+func (s Snapshot) Affected(m Move, now time.Time) (grants []ShareInfo, matters []matter.Definition, err error) {
 	shares, err := s.Shares.Shares(now)
 	if err != nil {
 		return nil, nil, err
@@ -220,7 +220,7 @@ func (s Standing) Affected(m Move, now time.Time) (grants []ShareInfo, matters [
 }
 
 // replacesAnew reports whether a grant needs a replacement that it did not need before.
-func (s Standing) replacesAnew(before Standing, share ShareInfo) bool {
+func (s Snapshot) replacesAnew(before Snapshot, share ShareInfo) bool {
 	known := before.replacements(share)
 	return slices.ContainsFunc(s.replacements(share), func(g CharterGrant) bool {
 		return !slices.ContainsFunc(known, func(old CharterGrant) bool { return reflect.DeepEqual(g, old) })
@@ -228,7 +228,7 @@ func (s Standing) replacesAnew(before Standing, share ShareInfo) bool {
 }
 
 // ledBy returns a department's definitions, except those of matters that have moved.
-func (s Standing) ledBy(dept exchange.Dept) []matter.Definition {
+func (s Snapshot) ledBy(dept exchange.Dept) []matter.Definition {
 	return slices.DeleteFunc(slices.Clone(s.Estates[dept].Matters),
 		func(d matter.Definition) bool { return s.Successions.Lead(dept, d.Matter) != dept })
 }

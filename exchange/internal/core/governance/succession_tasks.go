@@ -35,7 +35,7 @@ type StaleReference struct {
 }
 
 // Tasks compares what a department has taken over, or depends on, with what it has published.
-func (s Standing) Tasks(dept exchange.Dept, now time.Time) (t Tasks, err error) {
+func (s Snapshot) Tasks(dept exchange.Dept, now time.Time) (t Tasks, err error) {
 	items, matters := s.inherited(dept)
 	for _, item := range slices.Sorted(maps.Keys(items)) {
 		next := func(from exchange.Dept) exchange.Dept { return s.Successions[from].Items[item] }
@@ -66,7 +66,7 @@ func (s Standing) Tasks(dept exchange.Dept, now time.Time) (t Tasks, err error) 
 }
 
 // predecessor goes back along the chains that end at dept, and returns the first department that has something.
-func (s Standing) predecessor(
+func (s Snapshot) predecessor(
 	dept exchange.Dept, next func(exchange.Dept) exchange.Dept, has func(exchange.Dept) bool,
 ) exchange.Dept {
 	chain := []exchange.Dept{dept}
@@ -84,7 +84,7 @@ func (s Standing) predecessor(
 	return ""
 }
 
-func (s Standing) staleReferences(d matter.Definition) (list []StaleReference) {
+func (s Snapshot) staleReferences(d matter.Definition) (list []StaleReference) {
 	for _, n := range d.Needs {
 		for _, holder := range n.Holders {
 			if to := s.Successions.Holder(holder, n.Item); to != holder {
@@ -101,7 +101,7 @@ func (s Standing) staleReferences(d matter.Definition) (list []StaleReference) {
 }
 
 // missingGrants returns the replacements with dept as a party, except those that were already requested or granted.
-func (s Standing) missingGrants(dept exchange.Dept, now time.Time) (missing []CharterGrant, err error) {
+func (s Snapshot) missingGrants(dept exchange.Dept, now time.Time) (missing []CharterGrant, err error) {
 	shares, err := s.Shares.Shares(now)
 	if err != nil {
 		return nil, err
@@ -134,7 +134,7 @@ func (s Standing) missingGrants(dept exchange.Dept, now time.Time) (missing []Ch
 
 // replacements returns the grants that successions make necessary in place of one in force: from an item's new holder,
 // and to the new lead of a matter that needs it.
-func (s Standing) replacements(share ShareInfo) (list []CharterGrant) {
+func (s Snapshot) replacements(share ShareInfo) (list []CharterGrant) {
 	if share.State != authority.ShareProvided {
 		return nil
 	}
@@ -155,7 +155,7 @@ func (s Standing) replacements(share ShareInfo) (list []CharterGrant) {
 }
 
 // requesters returns dept, and whoever now leads one of its matters that needs the item.
-func (s Standing) requesters(dept exchange.Dept, item exchange.Item) []exchange.Dept {
+func (s Snapshot) requesters(dept exchange.Dept, item exchange.Item) []exchange.Dept {
 	list := []exchange.Dept{dept}
 	for _, d := range s.Estates[dept].Matters {
 		lead := s.Successions.Lead(dept, d.Matter)

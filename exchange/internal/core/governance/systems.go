@@ -74,7 +74,7 @@ func DecodeSystems(files map[string][]byte) (list []System, err error) {
 }
 
 // SystemSigning returns the configured systems of a node's snapshot if they wait for a signature, or nil.
-func SystemSigning(e gm.Engine, dept exchange.Dept, rules string, s Standing, now time.Time) (*Signing, error) {
+func SystemSigning(e gm.Engine, dept exchange.Dept, rules string, s Snapshot, now time.Time) (*Signing, error) {
 	never := time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC) // each system has an expiry of its own
 	d, err := newDrafts(e, dept, rules, s, now, never)
 	switch {

@@ -13,14 +13,14 @@ import (
 // MinWitnesses is the smallest witness set. With fewer, a single dishonest witness could fork the ledger.
 const MinWitnesses = 4
 
-// StandingWitnesses is the named witness set as the ledger has it.
-type StandingWitnesses struct {
+// SnapshotWitnesses is the named witness set as the ledger has it.
+type SnapshotWitnesses struct {
 	Version uint64          `json:"version"`
 	Named   []exchange.Dept `json:"named,omitempty"` // none once the set is withdrawn
 }
 
 // NamedWitnesses returns the departments that the sharing authority has named, or nil if all members cosign.
-func (s Standing) NamedWitnesses() []exchange.Dept {
+func (s Snapshot) NamedWitnesses() []exchange.Dept {
 	if s.Witnesses == nil {
 		return nil
 	}
@@ -28,7 +28,7 @@ func (s Standing) NamedWitnesses() []exchange.Dept {
 }
 
 // NameWitnesses returns the change that limits cosigning to the departments. Without any, all members cosign again.
-func (s Standing) NameWitnesses(depts []exchange.Dept) (ledger.FactChange, error) {
+func (s Snapshot) NameWitnesses(depts []exchange.Dept) (ledger.FactChange, error) {
 	if slices.Equal(slices.Sorted(slices.Values(depts)), s.NamedWitnesses()) {
 		return ledger.FactChange{}, errors.New("nothing to sign: these are the witnesses already")
 	}

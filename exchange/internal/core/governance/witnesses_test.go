@@ -9,9 +9,9 @@ import (
 )
 
 func TestNameWitnesses(t *testing.T) {
-	s := Standing{Witnesses: &StandingWitnesses{Version: 9}}
+	s := Snapshot{Witnesses: &SnapshotWitnesses{Version: 9}}
 	for i, dept := range []exchange.Dept{"aa", "bb", "cc", "dd", "ee"} {
-		s.Members = append(s.Members, StandingMember{Department: dept, Active: true, Member: ledger.Member{Voter: i < 3}})
+		s.Members = append(s.Members, SnapshotMember{Department: dept, Active: true, Member: ledger.Member{Voter: i < 3}})
 	}
 	for names, want := range map[string]string{
 		"dd cc bb aa": "", "": "nothing to sign", "aa bb cc": "at least 4", "aa bb dd ee": "cc is a voter",

@@ -58,11 +58,6 @@ type Use struct {
 // requests reports whether the use stands for requests to a holder.
 func (u Use) requests() bool { return u.Requester != "" && u.Item != "" }
 
-// Concerns reports whether a department owns the use, or is a party of its requests.
-func (u Use) Concerns(dept exchange.Dept) bool {
-	return u.Owner == dept || u.Holder == dept || u.Requester == dept
-}
-
 // OfRule returns the use that a rule is.
 func OfRule(r policy.Rule) Use {
 	u := Use{Kind: Rule, Owner: r.Provider, ID: r.ID, Holder: r.Provider, Item: r.Item, Purposes: r.Purposes,

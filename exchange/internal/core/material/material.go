@@ -219,11 +219,6 @@ func (m Material) About(e gm.Engine, s exchange.Subject) bool {
 	return err == nil && b.Subject == commitSubject(e, m.SubjectSalt, s)
 }
 
-// Says reports whether the record has exactly this value in a field, in force or not.
-func (m Material) Says(f exchange.Field, value string) bool {
-	return slices.ContainsFunc(m.Disclosures, func(d Disclosure) bool { return d.Field == f && d.Value == value })
-}
-
 // Head returns what the material says about itself. It verifies nothing.
 func (m Material) Head() (Head, error) {
 	b, err := decodeBody(m.Body)

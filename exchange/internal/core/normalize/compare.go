@@ -10,12 +10,12 @@ import (
 	"xinqiao/exchange"
 )
 
-// ErrIncomparable reports two values of which nobody can say whether they are the same.
-var ErrIncomparable = errors.New("the values cannot be compared")
+// errIncomparable reports two values of which nobody can say whether they are the same.
+var errIncomparable = errors.New("the values cannot be compared")
 
 // Equal compares a stored value with one that a requester states, by the field's type: numbers as decimals, dates as
 // days, identifiers in their long or short form, and other text without regard to width, spacing and the kind of
-// middle dot. No stored value equals nothing. The only error is ErrIncomparable.
+// middle dot. No stored value equals nothing. The only error is errIncomparable.
 func Equal(fieldType, stored, stated string) (bool, error) {
 	switch {
 	case stored == "":
@@ -38,11 +38,11 @@ func Equal(fieldType, stored, stated string) (bool, error) {
 		case a.State == Valid && (slices.Contains(keysA, b.Key) || slices.Contains(keysB, a.Key)):
 			return true, nil
 		case a.State != Unidentified && a.CouldBe(keysB):
-			return false, ErrIncomparable
+			return false, errIncomparable
 		}
 	}
 	if unreadable(stored) || unreadable(stated) {
-		return false, ErrIncomparable
+		return false, errIncomparable
 	}
 	return false, nil
 }
@@ -57,7 +57,7 @@ func equalBy(canonical func(string) (string, error), a, b string) (bool, error) 
 	a, errA := canonical(a)
 	b, errB := canonical(b)
 	if errA != nil || errB != nil {
-		return false, ErrIncomparable
+		return false, errIncomparable
 	}
 	return a == b, nil
 }

@@ -80,7 +80,7 @@ func (v *verifier) checkSignature(s *signature) fault {
 	case !made:
 		value = fault{reason: makerSignature}
 	default:
-		value = fault{reason: v.roots.judge(v.engine, s.seal)}
+		value = fault{reason: v.roots.evaluate(v.engine, s.seal)}
 	}
 	return worse(files, value)
 }

@@ -129,8 +129,8 @@ func ParseRoots(file []byte) (r Roots, err error) {
 	return r, nil
 }
 
-// judge decides the trust in a seal whose two signatures are valid.
-func (r Roots) judge(e gm.Engine, s signedSeal) reason {
+// evaluate decides the trust in a seal whose two signatures are valid.
+func (r Roots) evaluate(e gm.Engine, s signedSeal) reason {
 	_, _, signerErr := cert.InspectLicensed(s.signer.FullBytes, cert.Signing)
 	_, _, makerErr := cert.InspectLicensed(s.maker.FullBytes, cert.Signing)
 	unusable := errors.Join(signerErr, makerErr)

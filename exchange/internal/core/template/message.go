@@ -10,7 +10,7 @@ import (
 
 // Limits of a message's template.
 const (
-	MaxMessage = 32 << 10 // bytes
+	maxMessage = 32 << 10 // bytes
 	maxDepth   = 32       // of nested values, counting those of nested documents
 )
 
@@ -95,8 +95,8 @@ var almostSlot = regexp.MustCompile(`^(?:[{｛]\s*\pL[\pL\w.-]{0,31}(?::[^{}"]*)
 func ParseMessage(text string, o MessageOptions) (*Message, error) {
 	text = strings.Trim(text, "\ufeff \t\r\n")
 	switch {
-	case len(text) > MaxMessage:
-		return nil, fmt.Errorf("it is longer than %d bytes", MaxMessage)
+	case len(text) > maxMessage:
+		return nil, fmt.Errorf("it is longer than %d bytes", maxMessage)
 	case !utf8.ValidString(text) || strings.ContainsRune(text, utf8.RuneError):
 		return nil, errors.New("it is not UTF-8: write the template in UTF-8, whatever the encoding of its messages is")
 	case o.PerRow == nil:

@@ -33,10 +33,10 @@ func (r *Recorder) Shared(author exchange.Dept, secret []byte, begun time.Time, 
 		if err != nil {
 			return err
 		}
-		if err := r.mayLook(v.By); err != nil {
+		if err := r.countRead(v.By); err != nil {
 			return err
 		}
-		l.Salt = r.party.Engine.Sum(gm.Preimage(domainSalt, secret))
+		l.Salt = r.member.Engine.Sum(gm.Preimage(domainSalt, secret))
 		common := l
 		common.For = maps.Clone(l.For)
 		common.For[exchange.LookedFor] = subject // a pseudonym must not leave its department
@@ -47,7 +47,7 @@ func (r *Recorder) Shared(author exchange.Dept, secret []byte, begun time.Time, 
 		switch {
 		case err != nil:
 			return err
-		case author != r.party.Self:
+		case author != r.member.Self:
 			if attached, err := r.attach(author, id, public, l, index); attached || err != nil {
 				return err
 			}
@@ -63,15 +63,15 @@ func (r *Recorder) Shared(author exchange.Dept, secret []byte, begun time.Time, 
 // what public says, and was still recent when the record had been indexed.
 func (r *Recorder) attach(author exchange.Dept, id ledger.ID, public ledger.Viewing, l looked,
 	index func(ledger.Entry)) (bool, error) {
-	at, found, err := r.party.Ledger.Lookup(author, id)
-	if err != nil || !found || at >= r.party.Ledger.Verified() {
+	at, found, err := r.member.Ledger.Lookup(author, id)
+	if err != nil || !found || at >= r.member.Ledger.Verified() {
 		return false, err
 	}
-	leaf, entry, err := r.party.EntryAt(at)
+	leaf, entry, err := r.member.EntryAt(at)
 	if err != nil {
 		return false, err
 	}
-	recent := func() bool { return r.party.Clock().Sub(leaf.At()) < CopyWithin }
+	recent := func() bool { return r.member.Clock().Sub(leaf.At()) < CopyWithin }
 	if leaf.Result != ledger.Committed || entry.View == nil || *entry.View != public || !recent() {
 		return false, nil
 	}
@@ -98,7 +98,7 @@ func IsShared(e ledger.Entry) bool {
 
 // keyOf returns the key of a record. Ids are unique only to their author, so another member's name follows its id.
 func (r *Recorder) keyOf(author exchange.Dept, id ledger.ID) []byte {
-	if author == r.party.Self {
+	if author == r.member.Self {
 		return id[:]
 	}
 	return append(id[:], author...)
@@ -107,5 +107,5 @@ func (r *Recorder) keyOf(author exchange.Dept, id ledger.ID) []byte {
 // commitTo returns the public part of a viewing.
 func (r *Recorder) commitTo(v exchange.Viewing, l looked) ledger.Viewing {
 	return ledger.Viewing{Action: v.Action, Rows: uint32(v.Entries),
-		Body: gm.Commit(r.party.Engine, ledger.DomainView, l.Salt[:], canon.MustMarshal(l))}
+		Body: gm.Commit(r.member.Engine, ledger.DomainView, l.Salt[:], canon.MustMarshal(l))}
 }

@@ -15,7 +15,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy/profile"
@@ -23,9 +23,9 @@ import (
 
 // A Recorder keeps one department's viewing log. It is safe for concurrent use.
 type Recorder struct {
-	Quota party.DailyQuota // viewings, by viewer
+	Quota local.DailyQuota // viewings, by viewer
 
-	party     *party.Party
+	member    *local.Member
 	keptUntil func(profile.Profile, time.Time) time.Time
 	deleted   func(exchange.Dept, ledger.ID)
 	viewings  records.Timed[looked] // by keyOf
@@ -34,10 +34,10 @@ type Recorder struct {
 
 // New returns a Recorder and declares its table. keptUntil returns when a viewing of a given time expires. deleted,
 // if not nil, is called for each viewing that Sweep deletes.
-func New(p *party.Party, keptUntil func(profile.Profile, time.Time) time.Time,
+func New(p *local.Member, keptUntil func(profile.Profile, time.Time) time.Time,
 	deleted func(exchange.Dept, ledger.ID)) *Recorder {
 	return &Recorder{
-		Quota: party.DailyQuota{Limit: maxLooks}, party: p, keptUntil: keptUntil, deleted: deleted,
+		Quota: local.DailyQuota{Limit: maxReads}, member: p, keptUntil: keptUntil, deleted: deleted,
 		viewings: records.NewTimed[looked](p.DB, "viewing", records.UntilExpired, records.Kept),
 	}
 }
@@ -57,9 +57,9 @@ const (
 	// maxActs is how many acts are remembered that may go on. All are gone through under a lock that
 	// other viewings need, so a system that looks for thousands of people would hold these up.
 	maxActs = 1000
-	// maxLooks is how many acts of one system or person a day has room for. Every department keeps each,
+	// maxReads is how many acts of one system or person a day has room for. Every department keeps each,
 	// and indexes it for searches: a single stolen token could otherwise end all nodes.
-	maxLooks = 1 << 16
+	maxReads = 1 << 16
 	// appendView bounds how long somebody waits for the ledger before they see anything.
 	appendView = 5 * time.Second
 )
@@ -68,7 +68,7 @@ const (
 // they must not. subject is the identifier of the person they look for, if any. To go on with the
 // same is no new act; each export is one.
 func (r *Recorder) Record(ctx context.Context, v exchange.Viewing, subject string) error {
-	return r.view(ctx, v, subject, r.mayLook)
+	return r.view(ctx, v, subject, r.countRead)
 }
 
 // RecordBounded is Record without the daily limit, for work that has a quota of its own.
@@ -80,7 +80,7 @@ func (r *Recorder) RecordBounded(ctx context.Context, v exchange.Viewing, subjec
 // the bytes that the entry commits to.
 func (r *Recorder) RecordProvable(ctx context.Context, v exchange.Viewing, subject string) (ledger.ID, []byte, error) {
 	l, err := r.recordOf(v, subject)
-	if err := cmp.Or(err, r.mayLook(v.By)); err != nil {
+	if err := cmp.Or(err, r.countRead(v.By)); err != nil {
 		return ledger.ID{}, nil, err
 	}
 	id, err := r.recordView(ctx, v, &l)
@@ -105,9 +105,9 @@ func (r *Recorder) view(ctx context.Context, v exchange.Viewing, subject string,
 	if err != nil {
 		return err
 	}
-	act := r.party.Engine.Sum(append([]byte(v.Action), canon.MustMarshal(l)...))
-	defer r.party.DB.Lock("viewing" + string(act[:]))()
-	if v.Action != "export" && r.recent.contains(act, r.party.Clock()) {
+	act := r.member.Engine.Sum(append([]byte(v.Action), canon.MustMarshal(l)...))
+	defer r.member.DB.Lock("viewing" + string(act[:]))()
+	if v.Action != "export" && r.recent.contains(act, r.member.Clock()) {
 		return nil
 	}
 	if err := may(v.By); err != nil {
@@ -116,7 +116,7 @@ func (r *Recorder) view(ctx context.Context, v exchange.Viewing, subject string,
 	if _, err := r.recordView(ctx, v, &l); err != nil {
 		return err
 	}
-	r.recent.add(act, r.party.Clock())
+	r.recent.add(act, r.member.Clock())
 	return nil
 }
 
@@ -138,46 +138,46 @@ func (r *Recorder) recordOf(v exchange.Viewing, subject string) (looked, error) 
 
 // Pseudonym returns what stands for a person in this department's viewings.
 func (r *Recorder) Pseudonym(subject string) (string, error) {
-	mark, err := r.party.Keys.LocalTag("viewing", []byte(subject))
+	mark, err := r.member.Keys.LocalTag("viewing", []byte(subject))
 	return hex.EncodeToString(mark[:8]), err
 }
 
-// mayLook counts another act of somebody's, or refuses it.
-func (r *Recorder) mayLook(who string) error {
-	if r.Quota.Take(who, r.party.Clock()) {
+// countRead counts another act of somebody's, or refuses it.
+func (r *Recorder) countRead(who string) error {
+	if r.Quota.Take(who, r.member.Clock()) {
 		return nil
 	}
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeViews, Op: "broker.View",
-		Msg:  fmt.Sprintf("this system or person has reached today's limit of %d audited reads", maxLooks),
+		Msg:  fmt.Sprintf("this system or person has reached today's limit of %d audited reads", maxReads),
 		Hint: "find the cause, and check for a stolen token; the limit resets at midnight UTC (08:00 in Beijing)"}
 }
 
 // recordView salts l, and records it under a new entry.
 func (r *Recorder) recordView(ctx context.Context, v exchange.Viewing, l *looked) (ledger.ID, error) {
 	id := ledger.NewID()
-	l.Salt = party.Nonce()
+	l.Salt = local.Nonce()
 	return id, r.write(ctx, id, r.commitTo(v, *l), *l)
 }
 
 func (r *Recorder) store(author exchange.Dept, id ledger.ID, l looked) error {
-	c, err := r.viewings.Set(r.keyOf(author, id), r.party.Clock(), l)
+	c, err := r.viewings.Set(r.keyOf(author, id), r.member.Clock(), l)
 	if err != nil {
 		return err
 	}
-	return r.party.DB.Commit(c)
+	return r.member.DB.Commit(c)
 }
 
 // write keeps who and what before it appends the entry that commits to it, so that there is
 // no entry of which nobody can say whose it is.
 func (r *Recorder) write(ctx context.Context, id ledger.ID, public ledger.Viewing, l looked) error {
-	if err := r.store(r.party.Self, id, l); err != nil {
+	if err := r.store(r.member.Self, id, l); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, appendView)
 	defer cancel()
-	entry := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindView, ID: id, Author: r.party.Self,
-		Origin: r.party.Clock().UnixMilli(), View: &public}
-	if _, err := r.party.Ledger.Append(ctx, entry); err != nil {
+	entry := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindView, ID: id, Author: r.member.Self,
+		Origin: r.member.Clock().UnixMilli(), View: &public}
+	if _, err := r.member.Ledger.Append(ctx, entry); err != nil {
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "broker.View",
 			Msg:  "cannot record this read, so nothing is shown",
 			Hint: "try again when the ledger has a quorum", Err: err}
@@ -187,7 +187,7 @@ func (r *Recorder) write(ctx context.Context, id ledger.ID, public ledger.Viewin
 
 // Describe adds to a viewing of this department who looked at what, while that is known.
 func (r *Recorder) Describe(entry ledger.ID, v exchange.Viewing) (exchange.Viewing, error) {
-	return r.DescribeEntry(r.party.Self, entry, v)
+	return r.DescribeEntry(r.member.Self, entry, v)
 }
 
 // DescribeEntry is Describe for the entry of any member. This department knows only those of others that it shares.
@@ -203,16 +203,16 @@ func (r *Recorder) DescribeEntry(author exchange.Dept, entry ledger.ID, v exchan
 // Sweep forgets who has looked when logs need not be kept any longer.
 func (r *Recorder) Sweep(ctx context.Context) error {
 	return r.viewings.Each(func(key []byte, at time.Time) error {
-		law, err := r.party.Law(ctx)
+		law, err := r.member.Law(ctx)
 		if err != nil {
 			return err
 		}
-		if r.party.Clock().Before(r.keptUntil(law, at)) {
+		if r.member.Clock().Before(r.keptUntil(law, at)) {
 			return records.ErrStop // those behind it are younger
 		}
 		id := ledger.ID(key)
 		if r.deleted != nil { // first, so that a crash cannot leave the record's words in the index
-			r.deleted(cmp.Or(exchange.Dept(key[len(id):]), r.party.Self), id)
+			r.deleted(cmp.Or(exchange.Dept(key[len(id):]), r.member.Self), id)
 		}
 		if err := r.viewings.Delete(key); err != nil {
 			return err
@@ -236,9 +236,9 @@ func (r *Recorder) RecordStatement(ctx context.Context, system string, from exch
 			Hint: "use an ID from this department's roster; a self-service system needs the scope portal instead"}
 	}
 	yes := done == exchange.Confirmed // opens data, and can wait until a roster that has ended is signed again
-	switch err := r.party.RequireOfficer(ctx, op, from.By); {
-	case errors.Is(err, party.ErrNoRoster) && (!yes || len(r.party.Roster()) == 0):
-	case errors.Is(err, party.ErrNoTickets) && !yes:
+	switch err := r.member.RequireOfficer(ctx, op, from.By); {
+	case errors.Is(err, local.ErrNoRoster) && (!yes || len(r.member.Roster()) == 0):
+	case errors.Is(err, local.ErrNoTickets) && !yes:
 	case err != nil:
 		return err
 	}

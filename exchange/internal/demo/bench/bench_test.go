@@ -57,7 +57,7 @@ func TestPrices(t *testing.T) {
 // TestMixes: a thousand questions in a row have a profile's very shares, wherever they begin.
 func TestMixes(t *testing.T) {
 	t.Parallel()
-	for _, m := range Mixes() {
+	for _, m := range mixes() {
 		if named, err := MixNamed(m.Name); err != nil || named.Name != m.Name {
 			t.Errorf("%s: %v", m.Name, err)
 		}

@@ -21,9 +21,9 @@ type size struct {
 	file  bool // the value names a file of so many bytes, which is fetched as well
 }
 
-// Mixes returns those that there are, the usual one first. The last is the one by which X-Road is
+// mixes returns those that there are, the usual one first. The last is the one by which X-Road is
 // measured. An answer has at most 4 MiB, so its largest document is a file that a licence names.
-func Mixes() []Mix {
+func mixes() []Mix {
 	return []Mix{
 		{"fields", []size{{share: 1000}}, demo.ReadsPerConsent},
 		{"realistic", []size{{share: 1000}}, 1},
@@ -36,7 +36,7 @@ func Mixes() []Mix {
 // MixNamed returns the mix of that name.
 func MixNamed(name string) (Mix, error) {
 	var names []string
-	for _, m := range Mixes() {
+	for _, m := range mixes() {
 		if m.Name == name {
 			return m, nil
 		}

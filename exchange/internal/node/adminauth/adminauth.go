@@ -20,7 +20,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/node/upgrade"
 	"xinqiao/exchange/internal/oversight/adminlog"
@@ -33,14 +33,14 @@ import (
 type Authenticator struct {
 	host    *host.Host
 	blocked func() *exchange.Error
-	party   func() *party.Party
+	member  func() *local.Member
 	key     []byte       // authenticates this process's challenges
 	refused atomic.Int64 // when a refusal was last logged, Unix seconds
 }
 
 // New returns an Authenticator. It refuses everybody while blocked returns an error.
-func New(h *host.Host, blocked func() *exchange.Error, p func() *party.Party) *Authenticator {
-	return &Authenticator{host: h, blocked: blocked, party: p, key: []byte(rand.Text())}
+func New(h *host.Host, blocked func() *exchange.Error, p func() *local.Member) *Authenticator {
+	return &Authenticator{host: h, blocked: blocked, member: p, key: []byte(rand.Text())}
 }
 
 const (

@@ -22,12 +22,12 @@ func (a *Authenticator) officer(ctx context.Context, match func(exchange.Adminis
 	if who, err := a.administrator(ctx, match); err != nil || who.ID != "" {
 		return who, err
 	}
-	for _, t := range a.party().Roster() {
+	for _, t := range a.member().Roster() {
 		who := exchange.Administrator{ID: signing.ClerkID(t), Role: signing.Clerk, Key: hex.EncodeToString(t.Key[:])}
 		if t.Key == (authority.Key{}) || !match(who) {
 			continue
 		}
-		if err := a.party().RequireOfficer(ctx, "adminauth.officer", t.Operator); !exchange.Is(err, exchange.Invalid) {
+		if err := a.member().RequireOfficer(ctx, "adminauth.officer", t.Operator); !exchange.Is(err, exchange.Invalid) {
 			return who, err
 		}
 	}

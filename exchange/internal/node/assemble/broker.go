@@ -6,7 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/broker"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/exchange/internal/node/cluster"
@@ -35,8 +35,8 @@ type BrokerConfig struct {
 }
 
 // NewParty returns the department's identity on the ledger, with its records in store.
-func NewParty(h *host.Host, c *cluster.Cluster, store records.Store, roster func() []authority.Ticket) *party.Party {
-	return party.New(party.Config{Self: h.Config.Department, Population: h.Config.Population, Engine: h.ID.Engine,
+func NewParty(h *host.Host, c *cluster.Cluster, store records.Store, roster func() []authority.Ticket) *local.Member {
+	return local.New(local.Config{Self: h.Config.Department, Population: h.Config.Population, Engine: h.ID.Engine,
 		Ledger: h.Ledger, DB: records.NewDB(store, h.ID.Keys), Keys: h.ID.Keys, Signers: h.ID.Own.Signer,
 		Openers: h.ID.Own.Openers, AuthorityKey: h.AuthorityKey, SigningCert: h.ID.SigningKey,
 		SealingCert: h.ID.SealingKey, Roster: roster, CatchUp: c.SyncWithLeader, Clock: h.Clock,
@@ -55,19 +55,19 @@ func NewBroker(h *host.Host, cfg BrokerConfig) (*broker.Broker, broker.Services)
 
 // newServices builds the services and registers their records. Some use one that is built later, through a closure.
 func newServices(h *host.Host, cfg BrokerConfig, hooks broker.Hooks) broker.Services {
-	p := cfg.Party
-	s := broker.Services{Party: p}
+	p := cfg.Member
+	s := broker.Services{Member: p}
 	hooks.Disposal.Send = h.Peers.Disposals
 	s.Disposals = disposal.New(p, hooks.Disposal)
 	s.Deliveries = delivery.New(p)
-	s.Rolls = match.NewHolder(match.HolderConfig{Party: p, Index: s.Deliveries, Permitted: hooks.MayReceiveRoll,
+	s.Rolls = match.NewHolder(match.HolderConfig{Member: p, Index: s.Deliveries, Permitted: hooks.MayReceiveRoll,
 		Yield: h.Priority.Yield})
 	s.Views = viewlog.New(p, h.Config.Retention.LogsUntil, cfg.BodyErased)
 	s.Licences = licence.New(p, cfg.Vault, cfg.Stage, h.Config.Retention.FilesKept(),
 		func() error { return s.Recovery.CheckHold(recovery.HoldIssuing) })
 	s.Notices = notice.New(p, h.Config.Contact, cfg.Notices)
 	s.Consents = consent.New(p, consent.Config{Notices: s.Notices, Views: s.Views, Denials: hooks.Denials,
-		FollowUpPercent: host.CallBackPercent(h.Config), PersonRevoked: cfg.PersonRevoked,
+		FollowUpPercent: host.FollowUpPercent(h.Config), PersonRevoked: cfg.PersonRevoked,
 		AwaitRecovery: func(ctx context.Context, holder exchange.Dept) error { return s.Recovery.Await(ctx, holder) }})
 	s.Recovery = recovery.New(p, recovery.Config{Adopt: s.Consents.Adopt, Stored: hooks.DetailRecovered,
 		Revisit: func(ctx context.Context, first uint64) error { return s.Corrections.Revisit(ctx, first) },

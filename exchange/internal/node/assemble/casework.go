@@ -10,8 +10,8 @@ import (
 	"xinqiao/exchange/internal/casework"
 	casecounter "xinqiao/exchange/internal/casework/counter"
 	"xinqiao/exchange/internal/casework/definition"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/impact"
 	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/node/editing/itemdesk"
@@ -31,13 +31,13 @@ type Casework struct {
 // NewCasework wires the casework domain.
 func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(system string) bool,
 	counterDuties func() bool) Casework {
-	p, matters := b.Party, b.Publisher.Matters()
+	p, matters := b.Member, b.Publisher.Matters()
 	relied := func(ctx context.Context, id string) (exchange.Answer, error) { return broker.Relied(ctx, b.Broker, id) }
-	requestOf := func(ctx context.Context, id string) (grounds.Request, error) {
+	requestOf := func(ctx context.Context, id string) (decision.Request, error) {
 		return broker.RequestOf(ctx, b.Broker, id)
 	}
 	exchanges := b.Service.WithBackends(server.Config{}).Exchanges
-	service := casework.New(casework.Config{Party: p, DB: p.DB, Consents: b.Consents, Matters: matters,
+	service := casework.New(casework.Config{Member: p, DB: p.DB, Consents: b.Consents, Matters: matters,
 		Exchanges: exchanges, Journal: core.Events.Journal, Audit: b.Views.Record,
 		Send: b.Host.Peers.Joint, KeptUntil: b.Host.Config.Retention.RecordsUntil, Recalled: privacy.Recalls.Recalled,
 		Call: b.Host.Peers.JointCall, Relied: relied, MayAsk: mayAsk,
@@ -48,7 +48,7 @@ func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(
 	b.Consents.Custody = service
 	b.Consents.HasStep = matters.HasStep
 	certificates := newCertificates(b, privacy, service)
-	desks := casecounter.New(casecounter.Config{Service: service, Party: p, Answered: exchanges.Answered,
+	desks := casecounter.New(casecounter.Config{Service: service, Member: p, Answered: exchanges.Answered,
 		Audit: b.Views.Record, Duties: counterDuties})
 	return Casework{Cases: service, Counter: desks, Part: Part{
 		Owners:  []lifecycle.Owner{service.Owner()},
@@ -62,7 +62,7 @@ func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(
 			f.Peer.Joint = service.Joint()
 			f.Peer.JointCall = service.Joint().HandleCall
 			admin.ListPendingWithdrawals().Handle(f.Admin, NoInput(service.Joint().PendingWithdrawals))
-			admin.Standing().Handle(f.Admin, anyCaller(snapshotWithUses(b, service)))
+			admin.Snapshot().Handle(f.Admin, anyCaller(snapshotWithUses(b, service)))
 			admin.PublishMatters().Handle(f.Admin, NoInput(b.Publisher.PublishMatters))
 			admin.ReviewMatters().Handle(f.Admin, anyCaller(matters.Review))
 			admin.ListMatters().Handle(f.Admin, caughtUp(b, NoInput(matters.Definitions)))
@@ -74,8 +74,8 @@ func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(
 // read, because the snapshot is needed to repair that.
 func snapshotWithUses(
 	b Base, cases *casework.Service,
-) func(context.Context, admin.StandingQuery) (governance.Standing, error) {
-	return func(ctx context.Context, q admin.StandingQuery) (governance.Standing, error) {
+) func(context.Context, admin.SnapshotQuery) (governance.Snapshot, error) {
+	return func(ctx context.Context, q admin.SnapshotQuery) (governance.Snapshot, error) {
 		s, err := b.Publisher.Snapshot(ctx, q)
 		if err != nil || !q.Uses {
 			return s, err

@@ -17,7 +17,7 @@ type certificates struct {
 }
 
 func newCertificates(b Base, privacy Privacy, cases *casework.Service) certificates {
-	return certificates{cases: cases, Service: certify.Service{Party: b.Party, Cluster: b.Cluster,
+	return certificates{cases: cases, Service: certify.Service{Member: b.Member, Cluster: b.Cluster,
 		Responses: broker.SignedResponsesOf(b.Broker), Ledger: b.Query.Reader(exchange.BySystem),
 		Recalled: privacy.Recalls.Recalled}}
 }

@@ -35,11 +35,11 @@ type Citizen struct {
 
 // NewCitizen wires the citizen domain. people has the revocation lists of personal certificates.
 func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, people *host.PersonLists) Citizen {
-	h, p := b.Host, b.Party
+	h, p := b.Host, b.Member
 	members := func() []exchange.Dept { return slices.Collect(maps.Keys(h.Members())) }
 	ready := func() error { return b.Service.Ready("node.Public") }
 
-	network := inquiry.New(inquiry.Config{Party: p, Post: h.Peers.Citizen, Members: members, Revoked: people.Check,
+	network := inquiry.New(inquiry.Config{Member: p, Post: h.Peers.Citizen, Members: members, Revoked: people.Check,
 		Record: b.Views.Record, Sync: b.Cluster.SyncWithLeader, Queue: h.Priority.NewQueue(inquiry.Pace),
 		MayAct: b.Consents.MayAct, Shared: b.Query.SharedRecorder, Transport: h.OIDC()})
 	predecessors := host.NewPredecessors(h)
@@ -47,13 +47,13 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 	network.HandleMember(block.OpCheck, blocks.Answer)
 	records, representation := newOwnRequests(b, network, members, blocks.Blocked)
 	corrections := owncorrection.New(p, network, b.Corrections, b.Query.Subjects().About, b.Recovery)
-	accesses := accesslist.New(accesslist.Config{Party: p, Network: network, Index: b.Query.Subjects(),
+	accesses := accesslist.New(accesslist.Config{Member: p, Network: network, Index: b.Query.Subjects(),
 		Deliveries: b.Deliveries.About, Unsent: b.Deliveries.Unsent,
 		Misused: o.Misused, Sync: b.Cluster.SyncWithLeader,
 		Predecessor: predecessors.Keys})
-	held := holdings.New(holdings.Config{Party: p, Network: network, Consents: b.Consents, Cases: work.Cases,
+	held := holdings.New(holdings.Config{Member: p, Network: network, Consents: b.Consents, Cases: work.Cases,
 		Deposits: supply.Deposits, About: b.Query.Subjects().About})
-	complaints := complaint.New(complaint.Config{Party: p, Journal: core.Events.Journal, Access: accesses.Find,
+	complaints := complaint.New(complaint.Config{Member: p, Journal: core.Events.Journal, Access: accesses.Find,
 		Case: held.Case, Audit: b.Views.Record, AuditList: b.Views.RecordList,
 		KeptUntil: h.Config.Retention.RecordsUntil,
 		Row:       b.Query.Reader(exchange.ByOfficer).Peek, Send: network.Send})
@@ -64,7 +64,7 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 		})
 	}
 
-	register := disclosure.New(disclosure.Config{Party: p, Network: network, Ready: ready, Members: members})
+	register := disclosure.New(disclosure.Config{Member: p, Network: network, Ready: ready, Members: members})
 	topics := disclosure.NewDesk(register)
 	totals := public.NewDeclarer(p, work.Cases.Spared, complaints)
 	site := query.Site{Ledger: h.Ledger, Ready: ready, Source: public.Source{Origin: h.Ledger.Origin(),
@@ -78,7 +78,7 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 			Jobs:  []Job{complaints.Run, register.Run, b.hourly("failed to declare totals", totals.Declare)},
 			Early: []Early{{h.FetchPersonLists, "the revocation lists come from their issuers"}},
 			Subscribers: []host.Subscriber{{Entry: register.Note,
-				Keep: func(t ledger.Told) bool { return disclosure.IsStatement(t.Entry) }}},
+				Keep: func(t ledger.VerifiedLeaf) bool { return disclosure.IsStatement(t.Entry) }}},
 			Mount: func(f *Frontends) {
 				f.Portal = portal.Config{Logins: network, Accesses: accesses, Records: held, Feedback: complaints,
 					Statements: accesses, Topics: topics, Priority: h.Priority, OwnRecords: records,

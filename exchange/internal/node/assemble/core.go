@@ -23,7 +23,7 @@ type Core struct {
 
 // NewCore wires the core domain. The journal shares the broker's records, because it commits their changes.
 func NewCore(b Base) (Core, error) {
-	h, db := b.Host, b.Party.DB
+	h, db := b.Host, b.Member.DB
 	journal, err := event.Open(event.Config{DB: db, Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log, Idle: h.Idle})
 	if err != nil {
 		return Core{}, err

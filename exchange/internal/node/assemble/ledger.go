@@ -45,7 +45,7 @@ func NewLedger(b Base) Part {
 				func(ctx context.Context, _ admin.Principal, _ admin.None, _ io.Writer) ([]admin.Pruned, error) {
 					return b.Query.Prune(ctx, b.Host.Clock())
 				})
-			admin.ArchiveStatus().Handle(f.Admin, NoInput(b.Query.Archived().Standing))
+			admin.ArchiveStatus().Handle(f.Admin, NoInput(b.Query.Archived().State))
 			admin.ArchiveShard().Handle(f.Admin, perShard(b.Query.Archived().Shard))
 			admin.ArchiveEvidence().Handle(f.Admin, perShard(b.Query.Archived().Evidence))
 			admin.ArchiveHashes().Handle(f.Admin,

@@ -47,8 +47,8 @@ type Oversight struct {
 // NewOversight wires the oversight domain, which keeps its tables in db.
 func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casework Casework) (Oversight, error) {
 	h := b.Host
-	editor := &policydraft.Editor{Host: h, Party: b.Party, Publisher: b.Publisher, Query: b.Query}
-	people, err := staff.New(b.Party, db, editor.Ties)
+	editor := &policydraft.Editor{Host: h, Member: b.Member, Publisher: b.Publisher, Query: b.Query}
+	people, err := staff.New(b.Member, db, editor.Ties)
 	if err != nil {
 		return Oversight{}, fmt.Errorf("load the links between operators and administrators: %w", err)
 	}
@@ -74,10 +74,10 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casew
 		ReviewMatters: b.Publisher.Matters().Review, ParseMatters: b.Publisher.Matters().Parse,
 		Uses: b.Publisher.Matters().Uses, CountOpen: casework.Cases.CountOpen,
 		Matters: b.Publisher.Matters().Definitions, Replicate: h.ReplicateFiles,
-		Catalogue: b.Party.Catalogue, OperatorName: editor.Name, Restore: editor.Restore})
+		Catalogue: b.Member.Catalogue, OperatorName: editor.Name, Restore: editor.Restore})
 	editor.Approvals = approvals
 	auditEvents := adminlog.Owner(func(ctx context.Context) error {
-		law, err := b.Party.Law(ctx)
+		law, err := b.Member.Law(ctx)
 		if err != nil {
 			return err
 		}
@@ -152,25 +152,25 @@ func DetectorConfig(b Base, db *records.DB, people *staff.Directory, casework Ca
 		Staff: people, Role: casework.Cases.Role, Send: h.Peers.Batch, Detail: b.Query.Reader(exchange.ByOfficer).Detail,
 		Origin: h.Ledger.Origin(),
 		Ticket: func(ctx context.Context, o exchange.Operator) (authority.Ticket, error) {
-			return b.Party.ActiveTicket(ctx, "confirm a batch", "", o, true)
+			return b.Member.ActiveTicket(ctx, "confirm a batch", "", o, true)
 		},
 		Serves: func(ctx context.Context, dept exchange.Dept, t authority.Ticket) (serves bool, err error) {
 			err = h.Ledger.Read(ctx, func(v *ledger.View) error {
-				serves, _ = b.Party.Reader.Serves(v, dept, t)
+				serves, _ = b.Member.Reader.Serves(v, dept, t)
 				return nil
 			})
 			return serves, err
 		},
 		Record: func(ctx context.Context, v exchange.Viewing) error { return b.Views.Record(ctx, v, "") },
 		Calendar: func(ctx context.Context) (calendar.Calendar, error) {
-			base, err := b.Party.Baseline(ctx)
+			base, err := b.Member.Baseline(ctx)
 			if err != nil || base == nil {
 				return shipped, err
 			}
 			return shipped.With(base.Calendar...)
 		},
 		KeptUntil: func(ctx context.Context, changed time.Time) (time.Time, error) {
-			law, err := b.Party.Law(ctx)
+			law, err := b.Member.Law(ctx)
 			return h.Config.Retention.LogsUntil(law, changed), err
 		},
 		Ready: func() error {
@@ -179,8 +179,8 @@ func DetectorConfig(b Base, db *records.DB, people *staff.Directory, casework Ca
 					Msg:  fmt.Sprintf("the search index is being built: %d of %d entries are indexed", of-lag, of),
 					Hint: "retry shortly"}
 			}
-			if !b.Cluster.Current() {
-				return cluster.NotCurrent("node.Flags")
+			if !b.Cluster.CaughtUp() {
+				return cluster.NotCaughtUp("node.Flags")
 			}
 			return nil
 		},
@@ -190,7 +190,7 @@ func DetectorConfig(b Base, db *records.DB, people *staff.Directory, casework Ca
 // ReviewConfig connects review cases to a node.
 func ReviewConfig(b Base, db *records.DB, flags *detect.Detector, people *staff.Directory) review.Config {
 	return review.Config{
-		Party: b.Party, DB: db, Flags: flags, Staff: people,
+		Member: b.Member, DB: db, Flags: flags, Staff: people,
 		Ready: func() error { return b.Service.Ready("node.Reviews") },
 		Row:   b.Query.Reader(exchange.ByOfficer).Peek, Basis: b.Consents.Record,
 		Append: b.Host.AppendFact, KeptUntil: b.Host.Config.Retention.RecordsUntil,
@@ -207,7 +207,7 @@ func ReviewConfig(b Base, db *records.DB, flags *detect.Detector, people *staff.
 // EmergencyConfig connects the review of emergencies to a node.
 func EmergencyConfig(b Base, db *records.DB) emergency.Config {
 	return emergency.Config{
-		Party: b.Party, Consents: b.Consents, DB: db,
+		Member: b.Member, Consents: b.Consents, DB: db,
 		Row: b.Query.Reader(exchange.ByOfficer).Peek, Ask: b.Host.Peers.Emergency,
 		Search: func(ctx context.Context, sight exchange.Sight, by string,
 			q exchange.LedgerQuery) ([]exchange.LedgerRow, string, error) {

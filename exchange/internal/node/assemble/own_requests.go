@@ -16,11 +16,11 @@ import (
 func newOwnRequests(b Base, network *inquiry.Service, members func() []exchange.Dept,
 	blocked func(ctx context.Context, subject, actor exchange.Subject, onPaper bool) (bool, error),
 ) (*ownrecord.Service, *ownrecord.Representation) {
-	p := b.Party
+	p := b.Member
 	consents := b.Consents
 	exchanges := broker.OwnRequestsOf(b.Broker)
-	requests := ownrequest.New(ownrequest.Config{Party: p, Consents: consents, Ask: exchanges.Ask, Send: network.Send})
-	registers := relationship.New(relationship.Config{Party: p, Requests: requests, Send: network.Send,
+	requests := ownrequest.New(ownrequest.Config{Member: p, Consents: consents, Ask: exchanges.Ask, Send: network.Send})
+	registers := relationship.New(relationship.Config{Member: p, Requests: requests, Send: network.Send,
 		StillRelated: exchanges.StillRelated, Blocked: blocked, Record: b.Views.Record})
 	network.HandleMember(ownrequest.OpRelay, requests.Relay)
 	network.HandleMember(relationship.OpStatus, registers.Status)
@@ -32,7 +32,7 @@ func newOwnRequests(b Base, network *inquiry.Service, members func() []exchange.
 		}
 		return network.VerifyRequest(ctx, r)
 	}
-	records := ownrecord.New(ownrecord.Config{Party: p, Members: members, Proofs: network, Requests: requests,
+	records := ownrecord.New(ownrecord.Config{Member: p, Members: members, Proofs: network, Requests: requests,
 		CompleteCertificate: b.Query.CompleteCertificate})
 	return records, ownrecord.NewRepresentation(p, network, registers)
 }

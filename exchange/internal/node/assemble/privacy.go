@@ -20,7 +20,7 @@ type Privacy struct {
 
 // NewPrivacy wires the privacy domain. NewBroker builds the components that take part in an exchange.
 func NewPrivacy(b Base, core Core) Privacy {
-	recalls := recall.New(b.Party, b.Query.Reader(exchange.BySystem))
+	recalls := recall.New(b.Member, b.Query.Reader(exchange.BySystem))
 	return Privacy{Recalls: recalls, Part: Part{
 		Owners: []lifecycle.Owner{recalls.Owner()},
 		Jobs: []Job{b.Corrections.DeliverLoop, b.Corrections.VoidLoop, b.Broker.CertifyLoop, b.Disposals.Run,
@@ -60,6 +60,6 @@ func NewPrivacy(b Base, core Core) Privacy {
 // corrector catches up with the leader before it rejects a message about a correction.
 type corrector struct{ services broker.Services }
 
-func (c corrector) Hear(ctx context.Context, from exchange.Dept, message []byte) error {
-	return c.services.Party.Recheck(ctx, func() error { return c.services.Corrections.Receive(ctx, from, message) })
+func (c corrector) Receive(ctx context.Context, from exchange.Dept, message []byte) error {
+	return c.services.Member.Recheck(ctx, func() error { return c.services.Corrections.Receive(ctx, from, message) })
 }

@@ -33,15 +33,15 @@ type Supply struct {
 // whether any can report a change. systems returns their names.
 func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func(system string) bool,
 	mayReport func() bool, systems func() []string) (Supply, error) {
-	p := b.Party
-	watches, err := watch.Open(watch.Config{Party: p, DB: p.DB, Exchange: b.Broker.Watches(), Peer: b.Host.Peers,
+	p := b.Member
+	watches, err := watch.Open(watch.Config{Member: p, DB: p.DB, Exchange: b.Broker.Watches(), Peer: b.Host.Peers,
 		MayAsk: mayAsk, MayReport: mayReport, Systems: systems})
 	if err != nil {
 		return Supply{}, err
 	}
 	licence.TrustSeals(b.Licences, b.Host.SealRoots)
-	deposits := deposit.New(deposit.Config{Party: p, DB: p.DB, Licences: b.Licences, Audit: b.Views.Record,
-		KeptUntil: b.Host.Config.Retention.RecordsUntil, AdmitGuardian: b.Consents.AdmitGuardianFor,
+	deposits := deposit.New(deposit.Config{Member: p, DB: p.DB, Licences: b.Licences, Audit: b.Views.Record,
+		KeptUntil: b.Host.Config.Retention.RecordsUntil, AdmitGuardian: b.Consents.AdmitGuardian,
 		Scans: b.Consents,
 		Restored: func() (bool, error) {
 			state, err := b.Recovery.State()
@@ -51,7 +51,7 @@ func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func
 			return b.Recovery.CheckHold(recovery.HoldItem + string(item))
 		}})
 	b.Service.OnCopy(deposits.NoteFetched)
-	matches := match.New(match.Config{Party: p, Index: b.Deliveries, Exchange: b.Broker, Duties: b.Consents,
+	matches := match.New(match.Config{Member: p, Index: b.Deliveries, Exchange: b.Broker, Duties: b.Consents,
 		Gate: broker.RollsOf(b.Broker), Send: b.Host.Peers.Roll, Recalled: privacy.Recalls.Recalled, MayAsk: mayAsk,
 		Yield: b.Host.Priority.Yield})
 	vault := sources.NewVaultCheck(b.Host, b.Licences, deposits)
@@ -83,8 +83,8 @@ func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func
 			mountWithheld(b, f)
 			admin.Attach().Handle(f.Admin, anyCaller(b.Service.Attach))
 			admin.ListExpiring().Handle(f.Admin,
-				func(ctx context.Context, by admin.Principal, _ admin.None) (admin.LapsingList, error) {
-					return b.Service.Lapsing(ctx, by)
+				func(ctx context.Context, by admin.Principal, _ admin.None) (admin.ExpiringList, error) {
+					return b.Service.Expiring(ctx, by)
 				})
 		},
 	}}, nil

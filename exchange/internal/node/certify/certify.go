@@ -14,7 +14,7 @@ import (
 	"xinqiao/exchange/internal/broker"
 	"xinqiao/exchange/internal/casework"
 	"xinqiao/exchange/internal/core/glossary"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/node/cluster"
 	"xinqiao/exchange/internal/node/query"
 	"xinqiao/exchange/lang"
@@ -29,7 +29,7 @@ const maxSigned = 128 << 20
 
 // A Service makes certificates. It is safe for concurrent use.
 type Service struct {
-	Party     *party.Party
+	Member    *local.Member
 	Cluster   *cluster.Cluster
 	Responses broker.SignedResponses
 	Ledger    query.Reader
@@ -80,8 +80,8 @@ func refused(err error) bool {
 }
 
 func (s Service) get(ctx context.Context, system, id string) (broker.SignedResponse, error) {
-	if !s.Cluster.Current() {
-		return broker.SignedResponse{}, cluster.NotCurrent(op)
+	if !s.Cluster.CaughtUp() {
+		return broker.SignedResponse{}, cluster.NotCaughtUp(op)
 	}
 	return s.Responses.Get(ctx, system, id)
 }
@@ -120,7 +120,7 @@ func tooLarge(msg string) error {
 }
 
 func (s Service) statement(ctx context.Context, responses []broker.SignedResponse, omitted int) ([]byte, error) {
-	names, err := glossary.Read(ctx, s.Party)
+	names, err := glossary.Read(ctx, s.Member)
 	if err != nil {
 		return nil, err
 	}
@@ -164,7 +164,7 @@ func (s Service) recordDownload(ctx context.Context, v exchange.Viewing, respons
 	reader := v.For
 	v.Action = "export"
 	v.For = map[string]string{"case": string(responses[0].Detail.Case),
-		verify.StatementKey: verify.Fingerprint(s.Party.Engine, statement)}
+		verify.StatementKey: verify.Fingerprint(s.Member.Engine, statement)}
 	maps.Copy(v.For, reader)
 	for _, subject := range slices.Sorted(maps.Keys(materials)) {
 		v.Entries = materials[subject]

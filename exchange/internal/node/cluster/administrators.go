@@ -15,9 +15,9 @@ import (
 // which it is reported.
 const replacedWithin = 30 * 24 * time.Hour
 
-// MemberStanding is Standing with what a change of administrators needs.
-func (c *Cluster) MemberStanding(ctx context.Context) (governance.Standing, error) {
-	s, err := c.Standing(ctx)
+// MemberSnapshot is Snapshot with what a change of administrators needs.
+func (c *Cluster) MemberSnapshot(ctx context.Context) (governance.Snapshot, error) {
+	s, err := c.Snapshot(ctx)
 	if err != nil {
 		return s, err
 	}
@@ -35,7 +35,7 @@ func (c *Cluster) MemberStanding(ctx context.Context) (governance.Standing, erro
 	return s, nil
 }
 
-func (c *Cluster) describeAdministrators(ctx context.Context, m *governance.StandingMember) error {
+func (c *Cluster) describeAdministrators(ctx context.Context, m *governance.SnapshotMember) error {
 	var member *ledger.Fact
 	if err := c.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		member = v.Fact(ledger.FactMember, string(m.Department))

@@ -12,8 +12,8 @@ import (
 	"xinqiao/ledger/replica"
 )
 
-// Current reports whether AwaitCurrent has succeeded since the node started, and no rollback has stopped it.
-func (c *Cluster) Current() bool { return c.current.Load() && !c.rolledBack.Load() }
+// CaughtUp reports whether AwaitCurrent has succeeded since the node started, and no rollback has stopped it.
+func (c *Cluster) CaughtUp() bool { return c.current.Load() && !c.rolledBack.Load() }
 
 // checkRollback looks in a checkpoint for proof that this node's disk is an older copy. If no peer responded during
 // startup, the proof arrives from the leader or in a comparison of tree heads. A restored node or a non-voter
@@ -102,7 +102,7 @@ func (c *Cluster) recall(ctx context.Context) bool {
 // erased since: until then no detail is shown, and no earlier answer handed out.
 func (c *Cluster) AwaitCurrent(ctx context.Context) {
 	for ctx.Err() == nil {
-		err := c.hearLeader(ctx)
+		err := c.awaitLeader(ctx)
 		if err == nil {
 			c.current.Store(true)
 			return
@@ -112,7 +112,7 @@ func (c *Cluster) AwaitCurrent(ctx context.Context) {
 	}
 }
 
-func (c *Cluster) hearLeader(ctx context.Context) error {
+func (c *Cluster) awaitLeader(ctx context.Context) error {
 	asking, cancel := context.WithTimeout(ctx, host.PeerTimeout)
 	defer cancel()
 	leads := c.Replica.IsLeader()
@@ -138,13 +138,13 @@ func (c *Cluster) hearLeader(ctx context.Context) error {
 	return err
 }
 
-// levelWithin is how long a caller waits for SyncWithLeader: longer than an election takes.
-const levelWithin = 8 * time.Second
+// catchUpTimeout is how long a caller waits for SyncWithLeader: longer than an election takes.
+const catchUpTimeout = 8 * time.Second
 
 // SyncWithLeader returns once this node has verified every entry that was committed before the call. The leader
 // answers for that only under its lease.
 func (c *Cluster) SyncWithLeader(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, levelWithin)
+	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	defer cancel()
 	for {
 		size, err := c.leadersSize(ctx)
@@ -169,10 +169,10 @@ func (c *Cluster) Refresh(ctx context.Context) {
 		return
 	}
 	silence := c.Replica.Stats().LastContact
-	if silence == 0 || silence >= levelWithin { // zero before the first contact
+	if silence == 0 || silence >= catchUpTimeout { // zero before the first contact
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, levelWithin-silence)
+	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout-silence)
 	defer cancel()
 	if err := c.SyncWithLeader(ctx); err != nil {
 		c.host.Log.Debug("reading the ledger without the leader's newest entries", "err", err)
@@ -205,8 +205,8 @@ func (c *Cluster) otherLeader() (exchange.Dept, error) {
 	return leader, nil
 }
 
-// NotCurrent is what a caller gets who asks for a detail too early.
-func NotCurrent(op string) error {
+// NotCaughtUp is what a caller gets who asks for a detail too early.
+func NotCaughtUp(op string) error {
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: op,
 		Msg:  "this node has just started and may have missed erasures",
 		Hint: "retry shortly; the node must be able to reach the other nodes"}

@@ -22,7 +22,7 @@ func (c *Cluster) discover(ctx context.Context) error {
 }
 
 // RecheckPeers is a ledger subscriber. It has open channels admitted anew when a membership or certificate changes.
-func (c *Cluster) RecheckPeers(t ledger.Told) {
+func (c *Cluster) RecheckPeers(t ledger.VerifiedLeaf) {
 	if f := t.Entry.Fact; f != nil && (f.Type == ledger.FactMember || f.Type == ledger.FactCert) {
 		select {
 		case c.recheck <- struct{}{}:
@@ -67,7 +67,7 @@ func (c *Cluster) RecordCertificates(ctx context.Context) error {
 	if err := c.SyncWithLeader(ctx); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, levelWithin)
+	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	defer cancel()
 	_, err := c.host.RecordRenewal(ctx, false)
 	return err

@@ -14,13 +14,13 @@ import (
 	"xinqiao/ledger/replica"
 )
 
-// Standing returns the ledger's standing as this node has verified it.
-func (c *Cluster) Standing(ctx context.Context) (governance.Standing, error) {
-	s := governance.Standing{Format: governance.StandingFormat, Origin: c.host.Ledger.Origin()}
+// Snapshot returns the ledger's snapshot as this node has verified it.
+func (c *Cluster) Snapshot(ctx context.Context) (governance.Snapshot, error) {
+	s := governance.Snapshot{Format: governance.SnapshotFormat, Origin: c.host.Ledger.Origin()}
 	s.Issuers = c.host.KnownIssuers()
 	peers := c.Replica.Peers()
 	var err error
-	if s.Node, err = c.standingNode(); err != nil {
+	if s.Node, err = c.snapshotNode(); err != nil {
 		return s, err
 	}
 	err = c.host.Ledger.Read(ctx, func(v *ledger.View) error {
@@ -33,7 +33,7 @@ func (c *Cluster) Standing(ctx context.Context) (governance.Standing, error) {
 			s.Recovery = f.Version
 		}
 		if f := v.Fact(ledger.FactWitnesses, string(exchange.Authority)); f != nil {
-			s.Witnesses = &governance.StandingWitnesses{Version: f.Version}
+			s.Witnesses = &governance.SnapshotWitnesses{Version: f.Version}
 			if f.Active {
 				s.Witnesses.Named, _ = ledger.DecodeWitnesses(f.Content) // the ledger has checked the content
 			}
@@ -44,7 +44,7 @@ func (c *Cluster) Standing(ctx context.Context) (governance.Standing, error) {
 			s.Features = append(s.Features, ledger.FeatureOf(f.Key))
 		}
 		for _, f := range v.All(ledger.FactMember) {
-			m := governance.StandingMember{Department: exchange.Dept(f.Key), Active: f.Active, Version: f.Version, Serial: f.Serial}
+			m := governance.SnapshotMember{Department: exchange.Dept(f.Key), Active: f.Active, Version: f.Version, Serial: f.Serial}
 			var err error
 			if m.Member, err = ledger.DecodeMember(f.Content); err != nil {
 				return err
@@ -65,7 +65,7 @@ func (c *Cluster) Standing(ctx context.Context) (governance.Standing, error) {
 	return s, err
 }
 
-func voteOf(peers []replica.Peer, m governance.StandingMember) governance.Vote {
+func voteOf(peers []replica.Peer, m governance.SnapshotMember) governance.Vote {
 	for _, p := range peers {
 		switch signed := m.Active && m.Voter; {
 		case p.Dept != m.Department:
@@ -177,9 +177,9 @@ func (c *Cluster) rejectionCause(order []byte, failure error) error {
 // orderRetry is the pause between two attempts to reach a leader.
 const orderRetry = 200 * time.Millisecond
 
-// standingNode describes this node.
-func (c *Cluster) standingNode() (governance.StandingNode, error) {
-	s := governance.StandingNode{Department: c.host.Config.Department, Leader: c.Replica.Leader(), Size: c.host.Ledger.Stats().Verified}
+// snapshotNode describes this node.
+func (c *Cluster) snapshotNode() (governance.SnapshotNode, error) {
+	s := governance.SnapshotNode{Department: c.host.Config.Department, Leader: c.Replica.Leader(), Size: c.host.Ledger.Stats().Verified}
 	root, err := c.host.Ledger.Root(s.Size)
 	if err != nil {
 		return s, err

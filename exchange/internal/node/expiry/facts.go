@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/ledger"
 	"xinqiao/ledger/parts"
 	"xinqiao/policy/calendar"
@@ -17,10 +17,10 @@ import (
 
 // A snapshot holds the facts in force that concern this department.
 type snapshot struct {
-	stamp stamp
-	facts []*ledger.Fact
-	words grounds.Words
-	parts parts.Source
+	stamp      stamp
+	facts      []*ledger.Fact
+	vocabulary decision.Vocabulary
+	parts      parts.Source
 }
 
 type stamp struct {
@@ -47,7 +47,7 @@ func (v *Inventory) read(ctx context.Context, now time.Time) (s snapshot, err er
 				s.facts = append(s.facts, f)
 			}
 		}
-		s.words, _ = v.reader.Words(view) // a malformed baseline has no dates
+		s.vocabulary, _ = v.reader.Vocabulary(view) // a malformed baseline has no dates
 		return nil
 	})
 	return s, err
@@ -56,8 +56,8 @@ func (v *Inventory) read(ctx context.Context, now time.Time) (s snapshot, err er
 // addFacts ignores content that does not parse: it is not in effect, and was reported when it was published.
 func (d dates) addFacts(s snapshot, now time.Time) {
 	days := calendar.Shipped()
-	if s.words.Baseline != nil {
-		if extended, err := days.With(s.words.Baseline.Calendar...); err == nil {
+	if s.vocabulary.Baseline != nil {
+		if extended, err := days.With(s.vocabulary.Baseline.Calendar...); err == nil {
 			days = extended
 		}
 	}
@@ -78,7 +78,7 @@ func (d dates) addFacts(s snapshot, now time.Time) {
 // addGrant adds a grant for each item and purpose, so that a later grant for the same use renews it. Grants are meant
 // to end, so one that nobody renewed is dropped after the notice period.
 func (d dates) addGrant(f *ledger.Fact, now time.Time) {
-	g, ok := grounds.GrantOf(f)
+	g, ok := decision.GrantOf(f)
 	if end := time.Unix(g.NotAfter, 0); ok && now.Sub(end) < notice {
 		for _, item := range g.Items {
 			for _, purpose := range item.Purposes {
@@ -99,7 +99,7 @@ func (d dates) addAdministrators(list []exchange.Administrator) {
 
 // addBundle adds a signed bundle, and the rules or exceptions in it, which have end dates of their own.
 func (d dates) addBundle(f *ledger.Fact, s snapshot) {
-	signed, err := grounds.SignedBundle(s.parts, f)
+	signed, err := decision.SignedBundle(s.parts, f)
 	if err != nil {
 		return
 	}

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/server"
 )
@@ -63,7 +63,7 @@ func (d dates) extend(kind, name string, end time.Time) {
 // An Inventory is safe for concurrent use.
 type Inventory struct {
 	host    *host.Host
-	reader  *grounds.Reader
+	reader  *decision.Reader
 	people  *host.PersonLists
 	systems func() []server.System
 	loaded  dates // the TLS files as the node read them at startup
@@ -76,7 +76,7 @@ type Inventory struct {
 // New returns the inventory of a host whose identity is open; its ledger and people may be nil.
 func New(h *host.Host, people *host.PersonLists, systems func() []server.System) *Inventory {
 	v := &Inventory{host: h, people: people, systems: systems, loaded: dates{},
-		reader: grounds.NewReader(h.ID.Engine, h.ID.Anchors.Origin, h.Log)}
+		reader: decision.NewReader(h.ID.Engine, h.ID.Anchors.Origin, h.Log)}
 	v.loaded.addFiles(h.Config)
 	return v
 }

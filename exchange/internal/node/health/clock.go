@@ -14,8 +14,8 @@ const (
 	maxLead = time.Minute
 	// clockOpinions bounds the members that are asked for their time.
 	clockOpinions = 6
-	// askAgainAfter is how long a clock that the members have not confirmed stays so without asking them again.
-	askAgainAfter = time.Second
+	// recheckAfter is how long a clock that the members have not confirmed stays so without asking them again.
+	recheckAfter = time.Second
 )
 
 // A ClockCheck finds out whether this node's clock can be trusted with what cannot be undone, such as deleting an
@@ -44,7 +44,7 @@ func (c *ClockCheck) Agreed(ctx context.Context) bool {
 	if !c.agreedAt.IsZero() && now.Sub(c.agreed) <= at.Sub(c.agreedAt)+maxLead {
 		return true
 	}
-	if at.Sub(c.failedAt) < askAgainAfter {
+	if at.Sub(c.failedAt) < recheckAfter {
 		return false
 	}
 	members := c.Members()

@@ -45,23 +45,23 @@ func CheckAdvertised(c Config, signed ledger.Member) error {
 	return nil
 }
 
-// MembersFile returns the path of an optional governance snapshot. It gives the members' addresses to a node whose
+// membersFile returns the path of an optional governance snapshot. It gives the members' addresses to a node whose
 // genesis file and ledger predate their moves.
-func MembersFile(c Config) string { return filepath.Join(filepath.Dir(c.Genesis), "members.json") }
+func membersFile(c Config) string { return filepath.Join(filepath.Dir(c.Genesis), "members.json") }
 
-// ReadMembersFile returns the memberships in MembersFile that the authority signed.
+// ReadMembersFile returns the memberships in membersFile that the authority signed.
 func ReadMembersFile(c Config, id *Identity, now time.Time) (governance.Membership, error) {
-	b, err := os.ReadFile(MembersFile(c))
+	b, err := os.ReadFile(membersFile(c))
 	if errors.Is(err, fs.ErrNotExist) {
 		return governance.Membership{}, nil
 	}
-	var s governance.Standing
+	var s governance.Snapshot
 	if err == nil {
-		s, err = governance.ReadStanding(b)
+		s, err = governance.ReadSnapshot(b)
 	}
 	if err != nil {
 		return governance.Membership{}, fmt.Errorf("%s: %w; replace it with the output of "+
-			"xinqiao member list -o json, or remove it", MembersFile(c), err)
+			"xinqiao member list -o json, or remove it", membersFile(c), err)
 	}
 	return id.Anchors.VerifyMembers(id.Engine, s.Signed, now), nil
 }

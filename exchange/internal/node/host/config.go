@@ -137,8 +137,8 @@ type Listen struct {
 	Portal string `yaml:"portal,omitempty"` // citizen portal, HTTPS; empty turns it off
 }
 
-// DefaultRate of a department system, in requests a second.
-const DefaultRate = 500
+// defaultRate of a department system, in requests a second.
+const defaultRate = 500
 
 // System is one department system that may call the exchange API. It has a
 // token, a key, certificates, or several of these.
@@ -157,7 +157,7 @@ type System struct {
 	Signed  bool           `yaml:"signed,omitempty"`
 	Scopes  []server.Scope `yaml:"scopes"`  // exchange, consent, duty, emergency, catalogue, ledger, notice, correction, disposal, licence
 	Expires string         `yaml:"expires"` // RFC 3339
-	// Rate is how many requests it may send in a second; DefaultRate if left out.
+	// Rate is how many requests it may send in a second; defaultRate if left out.
 	Rate int `yaml:"rate,omitempty"`
 	// Unit is the part of the department whose system it is, one of those of the operators: it
 	// asks for that unit's people alone, and sees what is theirs. The department's own are left
@@ -216,8 +216,8 @@ func checkOperators(list []Operator) error {
 	return errors.Join(errs...)
 }
 
-// CallBackPercent returns Config.CallBacks or its default.
-func CallBackPercent(c Config) uint8 {
+// FollowUpPercent returns Config.CallBacks or its default.
+func FollowUpPercent(c Config) uint8 {
 	if c.CallBacks == nil {
 		return 10
 	}
@@ -270,7 +270,7 @@ func (c Config) check() error {
 	if !c.Department.Valid() || c.Department == exchange.Authority {
 		errs = append(errs, errors.New("department is missing or malformed"))
 	}
-	if CallBackPercent(c) > 100 {
+	if FollowUpPercent(c) > 100 {
 		errs = append(errs, errors.New("call_backs is a percentage: want at most 100"))
 	}
 	if len(c.PersonCRLFrom) > 0 {

@@ -17,11 +17,11 @@ import (
 )
 
 // ReadRuleBook reads the rules in dir, or in the configuration's own directory if dir
-// is empty, by the members and the baseline of the standing and by its catalogue. It
+// is empty, by the members and the baseline of the snapshot and by its catalogue. It
 // checks every example that stands in them; errors are those of package rule, with
 // file and line. Restrictions may speak of other departments' items, which a
 // catalogue of one department cannot confirm.
-func ReadRuleBook(c Config, dir string, s governance.Standing) (book governance.RuleBook, err error) {
+func ReadRuleBook(c Config, dir string, s governance.Snapshot) (book governance.RuleBook, err error) {
 	if dir == "" {
 		dir = c.Rules
 	}
@@ -36,11 +36,11 @@ func ReadRuleBook(c Config, dir string, s governance.Standing) (book governance.
 	return book, err
 }
 
-func emptyRuleBook(c Config, s governance.Standing) (book governance.RuleBook, err error) {
+func emptyRuleBook(c Config, s governance.Snapshot) (book governance.RuleBook, err error) {
 	if err := book.LoadBaseline(c.Department, s); err != nil {
 		return book, fmt.Errorf("baseline: %w", err)
 	}
-	book.Words.Items, err = ReadAllItems(c)
+	book.Vocabulary.Items, err = ReadAllItems(c)
 	return book, err
 }
 
@@ -113,7 +113,7 @@ func UnsignedKinds(e gm.Engine, c Config) (list []rule.Kind) {
 }
 
 // NextRoster is [governance.NextRosterReinstating] for the configured operators.
-func NextRoster(e gm.Engine, c Config, s governance.Standing, now, until time.Time,
+func NextRoster(e gm.Engine, c Config, s governance.Snapshot, now, until time.Time,
 	reinstate ...exchange.Operator) (*governance.RosterSigning, error) {
 	people, err := ReadOperators(c)
 	if err != nil {

@@ -17,12 +17,12 @@ import (
 type Drafts struct{ Host *Host }
 
 // RuleBook returns a book with the baseline and the catalogue file, by which the rule files are read.
-func (d Drafts) RuleBook(s governance.Standing) (governance.RuleBook, error) {
+func (d Drafts) RuleBook(s governance.Snapshot) (governance.RuleBook, error) {
 	return emptyRuleBook(d.Host.Config, s)
 }
 
 // Roster rereads the configuration file, because operators are edited without a restart.
-func (d Drafts) Roster(s governance.Standing, now, until time.Time) (*governance.RosterSigning, error) {
+func (d Drafts) Roster(s governance.Snapshot, now, until time.Time) (*governance.RosterSigning, error) {
 	people, err := d.operators()
 	if err != nil {
 		return nil, err

@@ -14,10 +14,10 @@ import (
 )
 
 const (
-	listsEvery = time.Hour
-	listsAgain = 5 * time.Minute // when one could not be fetched
-	listWithin = time.Minute
-	maxList    = 64 << 20 // of a CA with a million revoked certificates
+	listsEvery   = time.Hour
+	refetchAfter = 5 * time.Minute // when one could not be fetched
+	listWithin   = time.Minute
+	maxList      = 64 << 20 // of a CA with a million revoked certificates
 )
 
 // FetchPersonLists keeps the revocation lists of people's CAs current. While one cannot be fetched, or is
@@ -33,7 +33,7 @@ func (h *Host) FetchPersonLists(ctx context.Context) {
 		wait := listsEvery
 		for _, from := range h.Config.PersonCRLFrom {
 			if err := fetchList(ctx, c, h.Config.PersonCRL, from, h.Clock()); err != nil && ctx.Err() == nil {
-				wait = listsAgain
+				wait = refetchAfter
 				h.Log.Warn("failed to refresh a CRL for personal certificates; "+
 					"the previous one applies until it expires", "url", from.URL, "err", err)
 			}

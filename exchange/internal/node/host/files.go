@@ -86,7 +86,7 @@ func impliedFiles(c Config) []File {
 		{Name: "this-host", Path: filepath.Join(filepath.Dir(c.file), LocalFile), Optional: true,
 			NoBackup: ownAddresses, NoStandby: ownAddresses},
 		{Name: "joined", Path: HighWaterFile(c), Optional: true, NoBackup: ownData, NoStandby: ownData},
-		{Name: "members", Path: MembersFile(c), Optional: true, Fixed: true},
+		{Name: "members", Path: membersFile(c), Optional: true, Fixed: true},
 		{Name: "issuers", Path: issuersDir(c), Dir: true, Optional: true, Fixed: true},
 		{Name: MattersName, Path: governance.MattersDir(c.Rules), Dir: true, Optional: true,
 			NoBackup: "a backup has it within the rules"},

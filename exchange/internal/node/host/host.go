@@ -245,7 +245,7 @@ func (h *Host) OpenLedger() (err error) {
 		}
 	}
 	h.Subscribe(Subscriber{Entry: h.learn, Keep: isFact(ledger.FactCert)},
-		Subscriber{Entry: h.tellRecovery, Keep: isFact(ledger.FactRecovery)}, Subscriber{Entry: h.followTakeover})
+		Subscriber{Entry: h.logRecovery, Keep: isFact(ledger.FactRecovery)}, Subscriber{Entry: h.followTakeover})
 	if h.Ledger, err = ledger.Open(h.LedgerConfig(forks)); err != nil {
 		_ = h.markTooOld(err) // the stored ledger gives the same error again
 		return err

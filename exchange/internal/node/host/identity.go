@@ -75,7 +75,7 @@ func loadIdentity(c Config, now time.Time, o Options) (*Identity, error) {
 	if id.SealRoots, err = ReadSealRoots(c.SealRoots); err != nil {
 		return nil, fmt.Errorf("seal_roots: %w", err)
 	}
-	if id.OIDC, err = OIDCTransport(c); err != nil {
+	if id.OIDC, err = oidcTransport(c); err != nil {
 		return nil, err
 	}
 	web, err := ReadWebCertificate(c)

@@ -8,7 +8,7 @@ import (
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -32,7 +32,7 @@ type OwnCerts struct {
 
 	mu      sync.Mutex
 	signers map[gm.Digest]ledger.SigningKey
-	openers []party.Opener // newest first; replaced, never changed
+	openers []local.Opener // newest first; replaced, never changed
 }
 
 func newOwnCerts(keys keychain) *OwnCerts {
@@ -51,18 +51,18 @@ func (o *OwnCerts) add(pairs ...ledger.CertPair) {
 			}
 		}
 		id, err := cert.Inspect(p.Enc)
-		if err != nil || slices.ContainsFunc(o.openers, func(have party.Opener) bool { return have.ID == id.Fingerprint }) {
+		if err != nil || slices.ContainsFunc(o.openers, func(have local.Opener) bool { return have.ID == id.Fingerprint }) {
 			continue
 		}
 		if u, ok := o.keys.openerOf(id.Key); ok {
-			o.openers = append([]party.Opener{{ID: id.Fingerprint, Unwrapper: u}}, o.openers...)
+			o.openers = append([]local.Opener{{ID: id.Fingerprint, Unwrapper: u}}, o.openers...)
 		}
 	}
 }
 
 // learn takes in certificates that were put in force for this department, by
 // itself or by the authority; at start all that ever were.
-func (h *Host) learn(t ledger.Told) {
+func (h *Host) learn(t ledger.VerifiedLeaf) {
 	if f := t.Entry.Fact; f != nil && f.Type == ledger.FactCert && f.Action == ledger.Set && f.Key == string(h.Config.Department) {
 		if certs, err := ledger.DecodeCerts(f.Content); err == nil {
 			h.ID.Own.add(certs.Pairs()...)
@@ -79,7 +79,7 @@ func (o *OwnCerts) Signer(cert gm.Digest) (ledger.SigningKey, bool) {
 }
 
 // Openers returns the decryption keys, newest first.
-func (o *OwnCerts) Openers() []party.Opener {
+func (o *OwnCerts) Openers() []local.Opener {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.openers

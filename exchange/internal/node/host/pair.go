@@ -89,7 +89,7 @@ func (h *Host) OtherHost() (string, bool) {
 }
 
 // followTakeover is a ledger subscriber.
-func (h *Host) followTakeover(t ledger.Told) {
+func (h *Host) followTakeover(t ledger.VerifiedLeaf) {
 	if f := t.Entry.Fact; f != nil && f.Type == ledger.FactHost && h.Peers != nil {
 		h.Peers.FollowTakeover(t.Entry.Author)
 	}
@@ -130,6 +130,6 @@ func (h *Host) CheckFiles(c Config) error {
 	revocations, lists := OpenRevocations(c.CRL, h.ID.Anchors.RootDER, slog.New(slog.DiscardHandler), h.Clock())
 	_, web := ReadWebCertificate(c)
 	_, seals := ReadSealRoots(c.SealRoots)
-	_, oidc := OIDCTransport(c)
+	_, oidc := oidcTransport(c)
 	return cmp.Or(genesis, sign, enc, lists, revocations.CheckNumbers(h.Config), web, seals, oidc)
 }

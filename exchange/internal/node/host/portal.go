@@ -79,9 +79,9 @@ func ReadClientSecrets(p Portal) (map[string]string, error) {
 	return secrets, nil
 }
 
-// OIDCTransport returns the transport to the OpenID Connect issuers. It trusts oidc_ca beside the system's roots,
+// oidcTransport returns the transport to the OpenID Connect issuers. It trusts oidc_ca beside the system's roots,
 // because the baseline may also list an issuer with a public certificate.
-func OIDCTransport(c Config) (http.RoundTripper, error) {
+func oidcTransport(c Config) (http.RoundTripper, error) {
 	if c.OIDCCA == "" {
 		return http.DefaultTransport, nil
 	}

@@ -48,7 +48,7 @@ func TestOIDCTransport(t *testing.T) {
 		"empty": "PEM form", "der": "PEM form", "absent": "oidc_ca: open"} {
 		c := Config{OIDCCA: name}
 		c.resolvePaths(dir)
-		transport, err := OIDCTransport(c)
+		transport, err := oidcTransport(c)
 		if err == nil {
 			var res *http.Response
 			if res, err = (&http.Client{Transport: transport}).Head(issuer.URL); err == nil {

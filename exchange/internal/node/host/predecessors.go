@@ -10,7 +10,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -54,7 +54,7 @@ func NewPredecessors(h *Host) *Predecessors {
 }
 
 // Keys returns a predecessor's keys, or nil if none are configured.
-func (p *Predecessors) Keys(ctx context.Context, dept exchange.Dept) (party.Keys, error) {
+func (p *Predecessors) Keys(ctx context.Context, dept exchange.Dept) (local.Keys, error) {
 	configured, ok := p.host.Config.Predecessors[dept]
 	if !ok {
 		return nil, nil

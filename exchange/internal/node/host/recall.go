@@ -140,9 +140,9 @@ func (h *Host) CheckRecoveryHead(rec ledger.Recovery, before bool) error {
 	return nil
 }
 
-// tellRecovery says in every member's log that the ledger was recovered, and whether
+// logRecovery says in every member's log that the ledger was recovered, and whether
 // what it went on from is in this node's own.
-func (h *Host) tellRecovery(t ledger.Told) {
+func (h *Host) logRecovery(t ledger.VerifiedLeaf) {
 	f := t.Entry.Fact
 	if f == nil || f.Type != ledger.FactRecovery || t.Leaf.Result != ledger.Committed {
 		return

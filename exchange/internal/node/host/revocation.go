@@ -67,22 +67,22 @@ func (r *Revocations) Lists(now time.Time) []*cert.Revocations {
 	defer r.mu.Unlock()
 	if info, err := os.Stat(r.path); err != nil || !sameFile(info, r.seen) {
 		if err := r.read(now); err != nil {
-			r.tell("failed to read the CRL; the previous one still applies", err)
+			r.warnOnce("failed to read the CRL; the previous one still applies", err)
 		} else if err := r.storeNumbers(); err != nil {
-			r.tell("failed to store the CRL's number", err)
+			r.warnOnce("failed to store the CRL's number", err)
 		}
 	}
 	for _, list := range r.lists {
 		if now.After(list.NextUpdate) {
-			r.tell("the CRL has expired but still applies: get the latest from the CA", fmt.Errorf("list %d of %q",
+			r.warnOnce("the CRL has expired but still applies: get the latest from the CA", fmt.Errorf("list %d of %q",
 				list.Number, list.Issuer))
 		}
 	}
 	return slices.Collect(maps.Values(r.lists))
 }
 
-// tell warns about one thing once, until a new file is read.
-func (r *Revocations) tell(what string, err error) {
+// warnOnce warns about one thing once, until a new file is read.
+func (r *Revocations) warnOnce(what string, err error) {
 	if said := what + err.Error(); !r.told[said] {
 		r.told[said] = true
 		r.log.Warn(what, "err", err)

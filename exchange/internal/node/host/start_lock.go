@@ -16,15 +16,15 @@ const startLockPoll = 20 * time.Millisecond
 // lockWithin is how long Lock waits.
 const lockWithin = time.Minute
 
-// ErrInUse reports that Lock has given up.
-var ErrInUse = errors.New("another process is starting this node or using its files: try again when it has finished")
+// errInUse reports that Lock has given up.
+var errInUse = errors.New("another process is starting this node or using its files: try again when it has finished")
 
 // Lock is LockStart for a start or a command that must not go on without the lock.
 func Lock(ctx context.Context, c Config, log *slog.Logger) (unlock func(), err error) {
 	unlock, ok := LockStart(ctx, c, log, lockWithin)
 	if !ok {
 		unlock()
-		return unlock, cmp.Or(ctx.Err(), ErrInUse)
+		return unlock, cmp.Or(ctx.Err(), errInUse)
 	}
 	return unlock, nil
 }

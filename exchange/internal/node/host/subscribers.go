@@ -17,11 +17,11 @@ import (
 // last Progress that was stored. If none is usable, they receive every entry, except those in unreachable archives;
 // that can also happen while the node runs. So a subscriber must be idempotent. Every field is optional.
 type Subscriber struct {
-	Entry func(ledger.Told)   // called for each entry
-	Batch func([]ledger.Told) // called once all subscribers have seen each entry of a non-empty batch
+	Entry func(ledger.VerifiedLeaf)   // called for each entry
+	Batch func([]ledger.VerifiedLeaf) // called once all subscribers have seen each entry of a non-empty batch
 
 	// Keep, called after Entry, reports whether the subscriber needs the entry after every start. Few may be kept.
-	Keep func(ledger.Told) bool
+	Keep func(ledger.VerifiedLeaf) bool
 	// Pending returns the indices of the entries whose effects are not durable yet.
 	Pending func() []uint64
 	// Save makes the effects of the entries so far durable. It may return a state, which is stored encrypted under
@@ -60,7 +60,7 @@ func (s *Subscribers) resume() (again []uint64, next uint64) {
 	return s.Resume()
 }
 
-func (s *Subscribers) deliver(batch []ledger.Told) {
+func (s *Subscribers) deliver(batch []ledger.VerifiedLeaf) {
 	for _, entry := range batch {
 		for i := range s.list {
 			sub := &s.list[i]
@@ -135,6 +135,8 @@ func (s *Subscribers) Restore(p Progress) error {
 }
 
 // isFact returns a Subscriber.Keep for the entries about one type of fact.
-func isFact(t ledger.FactType) func(ledger.Told) bool {
-	return func(told ledger.Told) bool { return told.Entry.Fact != nil && told.Entry.Fact.Type == t }
+func isFact(t ledger.FactType) func(ledger.VerifiedLeaf) bool {
+	return func(verified ledger.VerifiedLeaf) bool {
+		return verified.Entry.Fact != nil && verified.Entry.Fact.Type == t
+	}
 }

@@ -38,7 +38,7 @@ func readSystem(s System, forwarded bool) (server.System, error) {
 	}
 	sys.Endpoints = s.Endpoints
 	if sys.Rate == 0 {
-		sys.Rate = DefaultRate
+		sys.Rate = defaultRate
 	}
 	if s.Token != "" {
 		hash, err := hex.DecodeString(s.Token)

@@ -23,8 +23,8 @@ type Web struct {
 	ProxyCertHeader string `yaml:"proxy_cert_header,omitempty"`
 }
 
-// Proxies returns whose forwarding headers count.
-func Proxies(c Config) (proxy.Trust, error) {
+// proxies returns whose forwarding headers count.
+func proxies(c Config) (proxy.Trust, error) {
 	return proxy.New(c.TrustedProxies, c.Web.ProxyCertHeader)
 }
 
@@ -37,7 +37,7 @@ func checkWeb(c Config) error {
 	case w.ProxyHost != "" && governance.CheckAddress(net.JoinHostPort(w.ProxyHost, "443")) != nil:
 		return fmt.Errorf("web.proxy_host is %q: want a name or IP address without scheme and port", w.ProxyHost)
 	}
-	_, err := Proxies(c)
+	_, err := proxies(c)
 	return err
 }
 

@@ -267,8 +267,8 @@ func (d *doctor) add(check, state string, why Reason, value string) {
 	d.found = append(d.found, Finding{Check: check, State: state, Reason: why, Value: value})
 }
 
-// judge adds a failure when there is an error, and that all is well otherwise.
-func (d *doctor) judge(check string, err error, why Reason, value string) bool {
+// addResult adds a failure when there is an error, and that all is well otherwise.
+func (d *doctor) addResult(check string, err error, why Reason, value string) bool {
 	if err != nil {
 		d.add(check, FindingFail, why, err.Error())
 		return false
@@ -282,7 +282,7 @@ func (d *doctor) genesis() {
 	if err == nil {
 		d.anchors, err = openGenesis(raw, d.clock())
 	}
-	if d.judge("genesis", err, ReasonGenesis, "") {
+	if d.addResult("genesis", err, ReasonGenesis, "") {
 		d.found[len(d.found)-1].Value = d.anchors.Origin
 	}
 }
@@ -304,7 +304,7 @@ func (d *doctor) keyring() {
 	case errors.Is(err, keyring.ErrPassphrase), err != nil && noFile != nil:
 		why = ReasonPassphrase
 	}
-	d.judge("keyring", err, why, d.cfg.Keyring)
+	d.addResult("keyring", err, why, d.cfg.Keyring)
 }
 
 func (d *doctor) certificates() {
@@ -327,7 +327,7 @@ func (d *doctor) certificates() {
 			err = lists.CheckNumbers(d.cfg)
 		}
 		if err != nil || d.cfg.CRL != "" {
-			d.judge("crl", err, ReasonCRL, d.cfg.CRL)
+			d.addResult("crl", err, ReasonCRL, d.cfg.CRL)
 		}
 	}
 	if d.cfg.PersonCRL != "" {
@@ -335,7 +335,7 @@ func (d *doctor) certificates() {
 		if err == nil {
 			err = p.Latest().Current(d.clock())
 		}
-		d.judge("person_crl", err, ReasonCRL, d.cfg.PersonCRL)
+		d.addResult("person_crl", err, ReasonCRL, d.cfg.PersonCRL)
 	}
 }
 
@@ -390,11 +390,11 @@ func (d *doctor) until(name string, end time.Time) {
 // ownFiles reads what the department publishes: a node does not start without it.
 func (d *doctor) ownFiles() {
 	_, _, err := governance.ReadRules(d.cfg.Rules)
-	if d.judge("rules", err, ReasonOwnFiles, d.cfg.Rules) {
+	if d.addResult("rules", err, ReasonOwnFiles, d.cfg.Rules) {
 		d.signatures()
 	}
 	_, err = host.ReadAllItems(d.cfg)
-	d.judge("catalogue", err, ReasonOwnFiles, d.cfg.Catalogue)
+	d.addResult("catalogue", err, ReasonOwnFiles, d.cfg.Catalogue)
 }
 
 // referencedFiles reads the other files without which a node does not start, and checks the operators' names.
@@ -463,7 +463,7 @@ func (d *doctor) data() {
 		site := health.Site{Member: c.Department, Dirs: c.Data + ", " + c.Vault}
 		d.addMessage("data", FindingFail, ReasonSick, health.Disk.Describe(site))
 		if free, err := host.FreeSpace(c); err == nil {
-			d.found = append(d.found, judgeSpace(free))
+			d.found = append(d.found, spaceFinding(free))
 		}
 		return
 	}
@@ -471,18 +471,18 @@ func (d *doctor) data() {
 		err = errors.New("the path is too long for a socket")
 	}
 	if err != nil || !missing {
-		d.judge("data", err, cmp.Or(StorageReason(err), ReasonDataWrite), c.Data)
+		d.addResult("data", err, cmp.Or(StorageReason(err), ReasonDataWrite), c.Data)
 	}
 	if err != nil {
 		return
 	}
-	d.found = append(d.found, judgeSync(took))
+	d.found = append(d.found, syncFinding(took))
 	disk, err := durable.StatDisk(dir)
 	if err != nil {
 		d.add("disk", FindingWarn, ReasonFileSystem, err.Error())
 		return
 	}
-	d.found = append(d.found, judgeSpace(disk.Free), judgeFileSystem(disk.Type))
+	d.found = append(d.found, spaceFinding(disk.Free), fileSystemFinding(disk.Type))
 }
 
 // syncTime is the median time of a small write with its fsync.
@@ -507,7 +507,7 @@ func syncTime(dir string) (median time.Duration, err error) {
 	return took[syncs/2], nil
 }
 
-func judgeSync(median time.Duration) Finding {
+func syncFinding(median time.Duration) Finding {
 	f := Finding{Check: "fsync", State: FindingOK, Value: median.Round(10 * time.Microsecond).String()}
 	if median > slowSync {
 		f.State, f.Reason = FindingWarn, ReasonSlowDisk
@@ -515,7 +515,7 @@ func judgeSync(median time.Duration) Finding {
 	return f
 }
 
-func judgeSpace(free uint64) Finding {
+func spaceFinding(free uint64) Finding {
 	f := Finding{Check: "space", State: FindingOK, Value: fmt.Sprintf("%.1f GiB", float64(free)/(1<<30))}
 	switch {
 	case free < host.MinFreeSpace:
@@ -526,9 +526,9 @@ func judgeSpace(free uint64) Finding {
 	return f
 }
 
-// judgeFileSystem knows the file systems, by statfs(2), on which an fsync promises nothing
+// fileSystemFinding knows the file systems, by statfs(2), on which an fsync promises nothing
 // that outlives the machine, or a lock nothing to another.
-func judgeFileSystem(magic int64) Finding {
+func fileSystemFinding(magic int64) Finding {
 	f := Finding{Check: "file system", State: FindingOK, Value: fmt.Sprintf("%#x", uint32(magic))}
 	for _, known := range []struct {
 		magic       int64

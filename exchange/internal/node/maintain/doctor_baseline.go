@@ -10,7 +10,7 @@ import (
 
 // baselineNeeds warns of what the baseline expects of this department for people's logins and representatives. The
 // sharing authority signs it without the catalogues, so only the holder can find a misspelt register.
-func (d *doctor) baselineNeeds(s governance.Standing) {
+func (d *doctor) baselineNeeds(s governance.Snapshot) {
 	var book governance.RuleBook
 	items, err := host.ReadAllItems(d.cfg)
 	if err != nil || book.LoadBaseline(d.cfg.Department, s) != nil {

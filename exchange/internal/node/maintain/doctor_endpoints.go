@@ -20,10 +20,10 @@ const (
 )
 
 // uncheckedEndpoints reports every configured endpoint as unknown.
-func (d *doctor) uncheckedEndpoints() { d.endpoints(governance.Standing{}) }
+func (d *doctor) uncheckedEndpoints() { d.endpoints(governance.Snapshot{}) }
 
 // endpoints reports on each endpoint in the file. The node's result counts only if it has loaded the same one.
-func (d *doctor) endpoints(s governance.Standing) {
+func (d *doctor) endpoints(s governance.Snapshot) {
 	for _, system := range d.cfg.Systems {
 		if _, err := endpoint.NewAll(system.Endpoints); err != nil {
 			d.add("endpoint", FindingFail, ReasonConfig, "system "+system.Name+": "+err.Error())
@@ -47,7 +47,7 @@ func (d *doctor) endpoints(s governance.Standing) {
 }
 
 // brokenEndpoint adds one finding for each remedy.
-func (d *doctor) brokenEndpoint(s governance.Standing, u impact.Use) {
+func (d *doctor) brokenEndpoint(s governance.Snapshot, u impact.Use) {
 	var reasons []Reason
 	faults := map[Reason][]impact.Fault{}
 	for _, f := range u.Faults {

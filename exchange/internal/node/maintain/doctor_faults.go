@@ -55,7 +55,7 @@ func (d *doctor) notReady(check, why string) {
 }
 
 // memberFaults reports what is wrong with another member, and whether that explains a failed call.
-func (d *doctor) memberFaults(dept exchange.Dept, m ledger.Member, t told) (explained bool) {
+func (d *doctor) memberFaults(dept exchange.Dept, m ledger.Member, t memberReply) (explained bool) {
 	problem := t.fault.Describe(health.Site{Member: dept, Raft: activeRaft(m), Peer: m.Peer})
 	for _, surveyed := range d.status.Members { // a running node also knows who is only a victim
 		if surveyed.Department == dept {

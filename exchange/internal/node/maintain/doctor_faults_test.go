@@ -18,7 +18,7 @@ func TestDoctorNamesDNS(t *testing.T) {
 	_, lookup := probePort(t.Context(), name+":7444")
 	d := &doctor{}
 	d.reached(map[exchange.Dept]ledger.Member{"gongan": {Voter: true}},
-		map[exchange.Dept]told{"gongan": {err: errSilent, lookup: lookup}}, "")
+		map[exchange.Dept]memberReply{"gongan": {err: errSilent, lookup: lookup}}, "")
 	if len(d.found) != 2 || d.found[0].Reason != ReasonDNS || !strings.Contains(d.found[0].Value, name) {
 		t.Errorf("got %+v, want only DNS and the voters", d.found)
 	}
@@ -27,7 +27,7 @@ func TestDoctorNamesDNS(t *testing.T) {
 func TestDoctorIgnoresAnotherMembersWrongClock(t *testing.T) {
 	t.Parallel()
 	d := &doctor{}
-	d.clocks(map[exchange.Dept]told{"gongan": {ahead: time.Minute, fault: health.Clock}, "zhujian": {}})
+	d.clocks(map[exchange.Dept]memberReply{"gongan": {ahead: time.Minute, fault: health.Clock}, "zhujian": {}})
 	if d.found[0].State != FindingOK {
 		t.Errorf("got %+v", d.found)
 	}
@@ -41,7 +41,8 @@ func TestFrozenPeerIsSilent(t *testing.T) {
 	} {
 		d := &doctor{}
 		failure := &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Err: cause}
-		d.reached(map[exchange.Dept]ledger.Member{"shuiwu": {}}, map[exchange.Dept]told{"shuiwu": {err: failure}}, "")
+		d.reached(map[exchange.Dept]ledger.Member{"shuiwu": {}},
+			map[exchange.Dept]memberReply{"shuiwu": {err: failure}}, "")
 		if got := d.found[0]; got.State != want.State || got.Reason != want.Reason {
 			t.Errorf("%v: got %+v, want %+v", cause, got, want)
 		}

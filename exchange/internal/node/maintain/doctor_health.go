@@ -66,7 +66,7 @@ func (d *doctor) stoppedHealth(ctx context.Context, h *host.Host) {
 	}
 	d.expiries(expiry.New(h, nil, func() []server.System { return systems }).List(ctx))
 	if host.HasLocal(d.cfg) || d.recorded.Members[d.cfg.Department].Standby.Peer != "" {
-		d.judge("config write", CheckConfigWritable(d.cfg), ReasonConfigWrite, host.ConfigFile(d.cfg))
+		d.addResult("config write", CheckConfigWritable(d.cfg), ReasonConfigWrite, host.ConfigFile(d.cfg))
 	}
 	if h.Ledger == nil {
 		return
@@ -86,7 +86,7 @@ func (d *doctor) stoppedHealth(ctx context.Context, h *host.Host) {
 }
 
 // stoppedQuorums counts the witnesses that would cosign once this node has started.
-func (d *doctor) stoppedQuorums(answers map[exchange.Dept]told, spareVoters int) {
+func (d *doctor) stoppedQuorums(answers map[exchange.Dept]memberReply, spareVoters int) {
 	available := 0
 	for _, dept := range d.witnesses {
 		if a, asked := answers[dept]; dept == d.cfg.Department || asked && a.err == nil && a.cosigns() {

@@ -33,7 +33,8 @@ func (d *doctor) missingData() (missing bool) {
 
 // waitingVoters returns the voters that do not vote until they have caught up, unless there is a leader to catch up
 // with.
-func (d *doctor) waitingVoters(members map[exchange.Dept]ledger.Member, answers map[exchange.Dept]told) []string {
+func (d *doctor) waitingVoters(members map[exchange.Dept]ledger.Member,
+	answers map[exchange.Dept]memberReply) []string {
 	var waiting []string
 	ownWaits := replica.Waiting(host.RaftDir(d.cfg))
 	for dept, t := range answers {

@@ -26,7 +26,7 @@ const remindFor = 365 * 24 * time.Hour
 // memberChanges reports replaced signers, and what successions leave to do here.
 func (d *doctor) memberChanges(ctx context.Context) {
 	client := admin.NewClient(d.cfg.Data)
-	s, err := admin.Standing().Call(ctx, client, admin.StandingQuery{})
+	s, err := admin.Snapshot().Call(ctx, client, admin.SnapshotQuery{})
 	if err != nil {
 		return // other findings report a node that does not serve
 	}
@@ -41,7 +41,7 @@ func (d *doctor) memberChanges(ctx context.Context) {
 		return
 	}
 	var tasks governance.Tasks
-	if s, err = admin.Standing().Call(ctx, client, admin.StandingQuery{Estates: true}); err == nil {
+	if s, err = admin.Snapshot().Call(ctx, client, admin.SnapshotQuery{Estates: true}); err == nil {
 		tasks, err = s.Tasks(d.cfg.Department, d.clock())
 	}
 	if err != nil {
@@ -58,7 +58,7 @@ func (d *doctor) memberChanges(ctx context.Context) {
 	}
 }
 
-func (d *doctor) successionTasks(s governance.Standing, tasks governance.Tasks) {
+func (d *doctor) successionTasks(s governance.Snapshot, tasks governance.Tasks) {
 	remind := func(task *exchange.Message) { d.addMessage("succession", FindingWarn, ReasonSuccession, task) }
 	for _, t := range tasks.Items {
 		if s.Catalogue.Entry(d.cfg.Department, t.Name).Item == t.Name { // it has moved back
@@ -79,7 +79,7 @@ func (d *doctor) successionTasks(s governance.Standing, tasks governance.Tasks) 
 }
 
 // predecessor checks the keyring of a withdrawn member that this department succeeds, or has configured.
-func (d *doctor) predecessor(s governance.Standing, m governance.StandingMember) {
+func (d *doctor) predecessor(s governance.Snapshot, m governance.SnapshotMember) {
 	check := "predecessors." + string(m.Department)
 	configured, ok := d.cfg.Predecessors[m.Department]
 	if !ok {
@@ -89,7 +89,7 @@ func (d *doctor) predecessor(s governance.Standing, m governance.StandingMember)
 		return
 	}
 	keys, err := configured.Open(gm.Emmansun(), m.SignCert)
-	if d.judge(check, err, ReasonPredecessor, configured.Keyring) {
+	if d.addResult(check, err, ReasonPredecessor, configured.Keyring) {
 		keys.Close()
 	}
 }

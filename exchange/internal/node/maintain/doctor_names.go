@@ -13,7 +13,7 @@ import (
 // uncomparedNames says, before an upgrade, in which of this department's matters officers will have to confirm names.
 func (d *doctor) uncomparedNames(ctx context.Context) {
 	client := admin.NewClient(d.cfg.Data)
-	s, err := admin.Standing().Call(ctx, client, admin.StandingQuery{Catalogue: true})
+	s, err := admin.Snapshot().Call(ctx, client, admin.SnapshotQuery{Catalogue: true})
 	if err != nil || s.Catalogue == nil {
 		return // other findings report a node that does not serve
 	}
@@ -21,7 +21,7 @@ func (d *doctor) uncomparedNames(ctx context.Context) {
 	d.warnOfUncompared(matters, s.Catalogue)
 }
 
-func (d *doctor) warnOfUncompared(matters []matter.Definition, catalogue *governance.CatalogueStanding) {
+func (d *doctor) warnOfUncompared(matters []matter.Definition, catalogue *governance.CatalogueSnapshot) {
 	for _, m := range matters {
 		for _, p := range m.Parties {
 			if m.Lead == d.cfg.Department && !comparesName(m, p.Role, catalogue) {
@@ -33,7 +33,7 @@ func (d *doctor) warnOfUncompared(matters []matter.Definition, catalogue *govern
 	}
 }
 
-func comparesName(m matter.Definition, role string, catalogue *governance.CatalogueStanding) bool {
+func comparesName(m matter.Definition, role string, catalogue *governance.CatalogueSnapshot) bool {
 	return slices.ContainsFunc(m.Needs, func(n matter.Need) bool {
 		return n.Origin == matter.Exchange && slices.Contains(n.Parties, role) &&
 			catalogue.Entry(n.Holders[0], n.Item).NameField != ""

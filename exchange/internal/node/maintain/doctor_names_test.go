@@ -11,7 +11,7 @@ import (
 
 func TestDoctorNamesThePartiesThatNoItemCompares(t *testing.T) {
 	t.Parallel()
-	catalogue := &governance.CatalogueStanding{Items: []governance.CatalogueEntry{
+	catalogue := &governance.CatalogueSnapshot{Items: []governance.CatalogueEntry{
 		{CatalogueItem: exchange.CatalogueItem{Holder: "gongan", Item: "a/household", NameField: "name"}},
 		{CatalogueItem: exchange.CatalogueItem{Holder: "gongan", Item: "a/income"}}}}
 	need := func(item exchange.Item, parties ...string) matter.Need {

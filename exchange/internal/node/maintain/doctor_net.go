@@ -50,7 +50,7 @@ func (d *doctor) ports(ctx context.Context) {
 			if err == nil {
 				_ = conn.Close() // nothing was sent
 			}
-			d.judge(p[0], err, ReasonPortSilent, p[1])
+			d.addResult(p[0], err, ReasonPortSilent, p[1])
 			continue
 		}
 		l, err := net.Listen("tcp", p[1])
@@ -61,12 +61,12 @@ func (d *doctor) ports(ctx context.Context) {
 		if err == nil {
 			err = l.Close()
 		}
-		d.judge(p[0], err, why, p[1])
+		d.addResult(p[0], err, why, p[1])
 	}
 }
 
-// told is what one member's node answers, or why it does not.
-type told struct {
+// memberReply is what one member's node answers, or why it does not.
+type memberReply struct {
 	peer.Status
 	err   error
 	ahead time.Duration // its clock, of this node's
@@ -77,7 +77,7 @@ type told struct {
 	closedRaft string            // its Raft address, if that accepts no connection
 }
 
-func (t told) cosigns() bool { return !t.Halted && !t.NoKey && t.fault == "" }
+func (t memberReply) cosigns() bool { return !t.Halted && !t.NoKey && t.fault == "" }
 
 // peers asks every member's node how it is, as this node would.
 func (d *doctor) peers(ctx context.Context, id *host.Identity) {
@@ -136,7 +136,7 @@ func (d *doctor) knownMembers(ctx context.Context, id *host.Identity) governance
 	if d.runs {
 		ctx, cancel := context.WithTimeout(ctx, reachWithin)
 		defer cancel()
-		s, err := admin.Standing().Call(ctx, admin.NewClient(d.cfg.Data), admin.StandingQuery{})
+		s, err := admin.Snapshot().Call(ctx, admin.NewClient(d.cfg.Data), admin.SnapshotQuery{})
 		if err == nil && len(s.Members) > 0 {
 			d.issuers = s.Issuers
 			return governance.Membership{Members: s.ActiveMembers(),
@@ -165,33 +165,34 @@ func recordedMembers(l *ledger.Ledger) governance.Membership {
 	return m
 }
 
-func (d *doctor) ask(ctx context.Context, client *peer.Client, members map[exchange.Dept]ledger.Member) map[exchange.Dept]told {
+func (d *doctor) ask(ctx context.Context, client *peer.Client, members map[exchange.Dept]ledger.Member) map[exchange.Dept]memberReply {
 	type answer struct {
 		dept exchange.Dept
-		told
+		memberReply
 	}
 	answers := make(chan answer, len(members))
-	all := map[exchange.Dept]told{}
+	all := map[exchange.Dept]memberReply{}
 	for dept, m := range members {
 		if dept == d.cfg.Department {
 			continue
 		}
-		all[dept] = told{}
+		all[dept] = memberReply{}
 		go func() { answers <- answer{dept, d.probe(ctx, client, dept, m, members[d.cfg.Department].Voter)} }()
 	}
 	for range len(all) {
 		a := <-answers
-		all[a.dept] = a.told
+		all[a.dept] = a.memberReply
 	}
 	return all
 }
 
 // probe checks one member. Only a voter needs to reach the Raft ports.
-func (d *doctor) probe(ctx context.Context, client *peer.Client, dept exchange.Dept, m ledger.Member, voter bool) told {
+func (d *doctor) probe(ctx context.Context, client *peer.Client, dept exchange.Dept, m ledger.Member,
+	voter bool) memberReply {
 	open, lookup := probePort(ctx, m.Peer)
-	t := told{lookup: lookup}
+	t := memberReply{lookup: lookup}
 	if !open && lookup == nil { // the channel may still get through a slow lookup
-		return told{err: errSilent}
+		return memberReply{err: errSilent}
 	}
 	report, _ := health.Query(ctx, client, dept) // the next call reports the error, and does not pay for the handshake
 	t.fault = report.Fault
@@ -230,7 +231,8 @@ func activeRaft(m ledger.Member) string {
 var errSilent = errors.New("no connection")
 
 // reached judges who answers, and whether that is a majority of the voters with this node.
-func (d *doctor) reached(members map[exchange.Dept]ledger.Member, answers map[exchange.Dept]told, origin string) {
+func (d *doctor) reached(members map[exchange.Dept]ledger.Member, answers map[exchange.Dept]memberReply,
+	origin string) {
 	voters, heard, refusing := 0, 0, 0
 	for _, dept := range slices.Sorted(maps.Keys(members)) {
 		t, check := answers[dept], "peer "+string(dept)
@@ -278,7 +280,7 @@ func (d *doctor) reached(members map[exchange.Dept]ledger.Member, answers map[ex
 }
 
 // clocks compares this machine's clock with the middle one of the others'.
-func (d *doctor) clocks(answers map[exchange.Dept]told) {
+func (d *doctor) clocks(answers map[exchange.Dept]memberReply) {
 	var ahead []time.Duration
 	for _, t := range answers {
 		if t.err == nil && t.fault != health.Clock && t.lookup == nil { // a slow lookup distorts the round trip
@@ -347,7 +349,7 @@ func (d *doctor) ledger(ctx context.Context, id *host.Identity) {
 		value = fmt.Sprintf("%d, %d cosigned", s.Size, s.CosignedSize)
 		applied = h.Ledger.AppliedIndex()
 	}
-	d.judge("ledger", errors.Join(err, h.Close(context.WithoutCancel(ctx))), why, value)
+	d.addResult("ledger", errors.Join(err, h.Close(context.WithoutCancel(ctx))), why, value)
 	if why != ReasonLocked {
 		d.raftLog(applied, id.Anchors.Members[d.cfg.Department].Voter)
 	}
@@ -384,7 +386,7 @@ func (d *doctor) running(ctx context.Context, id *host.Identity) {
 	if err == nil {
 		err = json.Unmarshal(b, &checks)
 	}
-	if !d.judge("node", err, ReasonNotReady, d.cfg.Listen.Web) {
+	if !d.addResult("node", err, ReasonNotReady, d.cfg.Listen.Web) {
 		return
 	}
 	for _, c := range checks {
@@ -404,9 +406,9 @@ func (d *doctor) running(ctx context.Context, id *host.Identity) {
 			return
 		}
 		figures := metricsOf(b)
-		f := judgeCheckpoint(figures, d.clock())
+		f := checkpointFinding(figures, d.clock())
 		if f.State == FindingOK || again > 0 {
-			d.found = append(d.found, f, judgeIndex(figures))
+			d.found = append(d.found, f, indexFinding(figures))
 			return
 		}
 		host.Sleep(ctx, reachWithin)
@@ -425,8 +427,8 @@ func metricsOf(text []byte) map[string]float64 {
 	return all
 }
 
-// judgeCheckpoint: entries that no quorum has cosigned for long keep answers back.
-func judgeCheckpoint(m map[string]float64, now time.Time) Finding {
+// checkpointFinding: entries that no quorum has cosigned for long keep answers back.
+func checkpointFinding(m map[string]float64, now time.Time) Finding {
 	state := "?"
 	for name, v := range m {
 		if s, ok := strings.CutPrefix(name, "raft_state{state=\""); ok && v == 1 {
@@ -441,8 +443,8 @@ func judgeCheckpoint(m map[string]float64, now time.Time) Finding {
 	return f
 }
 
-// judgeIndex: after a start searches wait until the index has all entries.
-func judgeIndex(m map[string]float64) Finding {
+// indexFinding: after a start searches wait until the index has all entries.
+func indexFinding(m map[string]float64) Finding {
 	lag, of := m["ledger_index_lag_entries"], m["ledger_verified_entries"]
 	f := Finding{Check: "search", State: FindingOK, Value: fmt.Sprintf("%.0f / %.0f", of-lag, of)}
 	if lag > 0 {

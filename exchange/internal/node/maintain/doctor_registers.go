@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/privacy/block"
 	"xinqiao/ledger"
@@ -29,8 +29,8 @@ func (d *doctor) stoppedRegister(ctx context.Context, h *host.Host) {
 	defer cancel()
 	var asked bool
 	_ = h.Ledger.Read(ctx, func(v *ledger.View) error { // other findings report a damaged ledger
-		words, err := grounds.NewReader(h.ID.Engine, h.Ledger.Origin(), d.log).Words(v)
-		asked = block.IsAsked(v, words.Baseline, d.cfg.Department)
+		vocabulary, err := decision.NewReader(h.ID.Engine, h.Ledger.Origin(), d.log).Vocabulary(v)
+		asked = block.IsAsked(v, vocabulary.Baseline, d.cfg.Department)
 		return err
 	})
 	if asked && !h.Withdrawn() {

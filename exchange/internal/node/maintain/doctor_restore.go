@@ -24,7 +24,7 @@ const ReasonCatalogueRefused Reason = "catalogue-refused"
 
 // refusedCatalogue compares a running node's catalogue file with the ledger.
 func (d *doctor) refusedCatalogue(ctx context.Context) {
-	s, err := admin.Standing().Call(ctx, admin.NewClient(d.cfg.Data), admin.StandingQuery{Catalogue: true})
+	s, err := admin.Snapshot().Call(ctx, admin.NewClient(d.cfg.Data), admin.SnapshotQuery{Catalogue: true})
 	items, _, unread := governance.ReadCatalogue(d.cfg.Catalogue, d.cfg.Department)
 	if err != nil || unread != nil || s.Catalogue == nil {
 		return // other findings report those
@@ -42,13 +42,13 @@ func (d *doctor) refusedCatalogue(ctx context.Context) {
 
 // outdatedFiles compares a running node's signed files with the ledger. The ledger's rules apply anyway, but operators
 // need their tickets from the roster's files.
-func (d *doctor) outdatedFiles(standing governance.Standing) {
+func (d *doctor) outdatedFiles(snapshot governance.Snapshot) {
 	for _, kind := range append(governance.BundleKinds(), rule.KindMatters) {
 		state := FindingWarn
 		if kind == rule.KindRoster {
 			state = FindingFail
 		}
-		if governance.Outdated(d.cfg.Rules, kind, standing, d.clock()) {
+		if governance.Outdated(d.cfg.Rules, kind, snapshot, d.clock()) {
 			d.add("restore", state, ReasonOutdated, string(kind))
 		}
 	}

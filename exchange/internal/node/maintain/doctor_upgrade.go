@@ -57,7 +57,7 @@ func (d *doctor) stoppedFeatures(h *host.Host) {
 
 // runningFeatures notes the features of a running node's ledger.
 func (d *doctor) runningFeatures(ctx context.Context) {
-	s, err := admin.Standing().Call(ctx, admin.NewClient(d.cfg.Data), admin.StandingQuery{})
+	s, err := admin.Snapshot().Call(ctx, admin.NewClient(d.cfg.Data), admin.SnapshotQuery{})
 	d.features = s.Features
 	d.hasFeatures = err == nil && s.Node.Size > 0
 }
@@ -119,7 +119,7 @@ func (d *doctor) dormantRules(ctx context.Context, missing []ledger.Feature) {
 	if len(dormant) == 0 {
 		return
 	}
-	s, err := admin.Standing().Call(ctx, admin.NewClient(d.cfg.Data), admin.StandingQuery{Rules: true})
+	s, err := admin.Snapshot().Call(ctx, admin.NewClient(d.cfg.Data), admin.SnapshotQuery{Rules: true})
 	if err != nil || s.Rules == nil {
 		d.addMessage("rules", FindingWarn, ReasonUpgradeUnchecked, exchange.Messagef(
 			"comparing the rules and the roster with the ledger needs the running node: start it, and check again"))

@@ -22,7 +22,7 @@ const ReasonNearLimit Reason = "near-limit"
 
 // published checks what a running node's ledger has of this department.
 func (d *doctor) published(ctx context.Context) {
-	s, err := admin.Standing().Call(ctx, admin.NewClient(d.cfg.Data), admin.StandingQuery{Rules: true, Uses: true})
+	s, err := admin.Snapshot().Call(ctx, admin.NewClient(d.cfg.Data), admin.SnapshotQuery{Rules: true, Uses: true})
 	if err != nil || s.Rules == nil {
 		d.uncheckedEndpoints()
 		return // other findings report a node that does not serve
@@ -37,7 +37,7 @@ func (d *doctor) published(ctx context.Context) {
 
 // brokenUses names what no longer works. It fails for a rule or matter of this department that names a retired code,
 // because nobody else can repair that. The rest may be a step in a change that several departments make.
-func (d *doctor) brokenUses(s governance.Standing) {
+func (d *doctor) brokenUses(s governance.Snapshot) {
 	broken := impact.Broken(s.Uses, d.cfg.Department)
 	texts := s.Describe(broken)
 	for i, u := range broken {
@@ -52,7 +52,7 @@ func (d *doctor) brokenUses(s governance.Standing) {
 }
 
 // nearLimits warns of what is in force and about to outgrow a limit.
-func (d *doctor) nearLimits(s governance.Standing) {
+func (d *doctor) nearLimits(s governance.Snapshot) {
 	warn := func(check string, warnings []*exchange.Message) {
 		for _, w := range warnings {
 			d.addMessage(check, FindingWarn, ReasonNearLimit, w)

@@ -105,7 +105,7 @@ func CheckInvitation(c host.Config, in Invitation, digest string, now time.Time)
 		}
 	}
 	if len(in.Members) > 0 {
-		s, err := governance.ReadStanding(in.Members)
+		s, err := governance.ReadSnapshot(in.Members)
 		if err != nil {
 			return j, fmt.Errorf("members.json: %w", err)
 		}

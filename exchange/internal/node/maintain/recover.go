@@ -95,7 +95,7 @@ func checkRecovery(ctx context.Context, h *host.Host, order []byte) (ledger.Reco
 		return rec, err
 	}
 	if frames := ledger.RecoveryFrames(order); len(frames) > 1 {
-		next, err := governance.Standing{}.AfterRenewal(h.ID.Engine, frames[0])
+		next, err := governance.Snapshot{}.AfterRenewal(h.ID.Engine, frames[0])
 		if err = cmp.Or(err, h.Ledger.CheckFrame(frames[0])); err != nil {
 			return rec, fmt.Errorf("%w: the authority's renewal: %w", governance.ErrRecovery, err)
 		}

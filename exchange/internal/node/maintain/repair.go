@@ -30,7 +30,7 @@ type Repaired struct {
 // RepairedShard is a shard that was damaged and is whole again.
 type RepairedShard struct {
 	store.Damage
-	store.Mended
+	store.Repaired
 }
 
 // Repair finds what is damaged in the stored ledger of a stopped node and mends it. A
@@ -129,7 +129,7 @@ func repairStore(ctx context.Context, h *host.Host, r *Repaired) error {
 // mend has a shard written again with the help of one member after the other: who gives
 // wrong leaves costs an attempt. Where all attempts fail, what is left of the shard may
 // be what is wrong.
-func mend(ctx context.Context, h *host.Host, shard uint64) (m store.Mended, err error) {
+func mend(ctx context.Context, h *host.Host, shard uint64) (m store.Repaired, err error) {
 	others := slices.Sorted(maps.Keys(h.Members()))
 	others = slices.DeleteFunc(others, func(d exchange.Dept) bool { return d == h.Config.Department })
 	for _, fresh := range []bool{false, true} {

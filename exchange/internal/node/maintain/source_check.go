@@ -125,7 +125,7 @@ func sourceFindings(r quality.Report) (found []Finding) {
 	questions := r.Profile.QuestionsWithRemedies()
 	checks := r.OpenChecks()
 	r.Checks = nil // they get findings of their own
-	state, why, value := judgeSource(r)
+	state, why, value := sourceState(r)
 	if state == FindingFail || r.Warning != "" || len(questions) == 0 && (len(checks) == 0 || state != FindingOK) {
 		f := Finding{Check: "source " + r.Source, State: state, Reason: why,
 			Value: fmt.Sprintf("%s: %s", r.Item, value)}
@@ -170,7 +170,7 @@ func (d *doctor) notLoaded(configured, loaded []quality.Report) {
 	}
 }
 
-func judgeSource(r quality.Report) (state string, why Reason, value string) {
+func sourceState(r quality.Report) (state string, why Reason, value string) {
 	switch {
 	case r.Error != "":
 		return FindingFail, ReasonSourceSilent, r.Error

@@ -68,5 +68,5 @@ func (d *doctor) raftLog(applied uint64, founder bool) {
 	case why == "":
 		why = ReasonDataWrite
 	}
-	d.judge("raft log", err, why, dir)
+	d.addResult("raft log", err, why, dir)
 }

@@ -52,7 +52,7 @@ func (l *Ledger) Prune(ctx context.Context, now time.Time) (done []admin.Pruned,
 	if err := l.awaitWhole(ctx, "node.Prune"); err != nil { // the membership history must have seen every entry
 		return done, err
 	}
-	law, err := l.services.Party.Law(ctx)
+	law, err := l.services.Member.Law(ctx)
 	if err != nil {
 		return done, err
 	}
@@ -80,8 +80,8 @@ type archived struct{ query *Ledger }
 
 var _ archive.Source = archived{}
 
-// Standing implements archive.Source.
-func (a archived) Standing(ctx context.Context) (st archive.Standing, err error) {
+// State implements archive.Source.
+func (a archived) State(ctx context.Context) (st archive.State, err error) {
 	st.Sealed = a.query.host.Store.Shards()
 	if _, st.Note, st.Membership, err = a.query.newestHead(ctx); err != nil {
 		return st, err

@@ -11,7 +11,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/audit"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/ledger/index"
 	"xinqiao/policy"
@@ -21,14 +21,14 @@ import (
 type Auditor struct {
 	reader   Reader
 	notices  notice.Library
-	past     *grounds.Reader // caches replaced facts apart from those that exchanges need
+	past     *decision.Reader // caches replaced facts apart from those that exchanges need
 	aliasKey gm.Digest
 }
 
 // NewAuditor returns an Auditor.
 func NewAuditor(l *Ledger, notices notice.Library) (Auditor, error) {
 	key, err := l.host.ID.Keys.LocalTag("alias", nil)
-	past := grounds.NewReader(l.host.ID.Engine, l.host.Ledger.Origin(), l.host.Log)
+	past := decision.NewReader(l.host.ID.Engine, l.host.Ledger.Origin(), l.host.Log)
 	return Auditor{l.Console(), notices, past, key}, err
 }
 
@@ -40,8 +40,8 @@ func (a Auditor) record(ctx context.Context, officer, action string, entries int
 
 // Names lists the departments and purposes.
 func (a Auditor) Names(ctx context.Context) (audit.Names, error) {
-	words, err := a.reader.query.services.Party.Words(ctx)
-	names := audit.Names{Purposes: words.Purposes}
+	vocabulary, err := a.reader.query.services.Member.RuleVocabulary(ctx)
+	names := audit.Names{Purposes: vocabulary.Purposes}
 	for dept, m := range a.reader.query.host.Members() {
 		names.Departments = append(names.Departments, policy.Term{Code: string(dept), ZH: m.Name, EN: m.NameEN})
 	}

@@ -13,7 +13,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/normalize"
 	"xinqiao/exchange/internal/node/cluster"
 	"xinqiao/ledger"
@@ -26,8 +26,8 @@ import (
 // first, where everybody sees it. The entry before the time and that record are in it: they
 // show that nothing between them is missing.
 func (l *Ledger) Disclose(ctx context.Context, by admin.Principal, since time.Time, w io.Writer) (d admin.Disclosed, err error) {
-	if !l.cluster.Current() {
-		return d, cluster.NotCurrent("node.Disclose")
+	if !l.cluster.CaughtUp() {
+		return d, cluster.NotCaughtUp("node.Disclose")
 	}
 	d = admin.Disclosed{Department: l.host.Config.Department, Next: l.host.Ledger.Size()}
 	d.First = uint64(sort.Search(int(d.Next), func(i int) bool {
@@ -162,14 +162,14 @@ func (l *Ledger) eachDetail(ctx context.Context, d *admin.Disclosed, to *envelop
 
 // detail returns the sealed detail of an access, nil when it is not here or was erased.
 func (l *Ledger) detail(e ledger.Entry, to *envelope.Sealer) ([]byte, error) {
-	sealed, ok, err := l.services.Party.SealedBody(e.Author, e.ID)
+	sealed, ok, err := l.services.Member.SealedBody(e.Author, e.ID)
 	if err != nil || !ok {
 		return nil, err
 	}
 	if to == nil {
 		return sealed, nil
 	}
-	raw, ok, err := l.services.Party.Body(e.Author, e.ID)
+	raw, ok, err := l.services.Member.Body(e.Author, e.ID)
 	switch {
 	case exchange.Is(err, exchange.Unavailable): // the keys are away
 		return nil, err
@@ -185,7 +185,7 @@ func (l *Ledger) detail(e ledger.Entry, to *envelope.Sealer) ([]byte, error) {
 // NewAudit begins an audit of what departments disclose to the authority.
 func NewAudit(t verify.Trust, e gm.Engine, open audit.Opener) *audit.Audit {
 	started := audit.New(t, e, open, func(a *ledger.Access, d ledger.Body, by audit.Signed) error {
-		return grounds.Asked(e, t.Origin, a, d, by)
+		return decision.Asked(e, t.Origin, a, d, by)
 	})
 	started.Identifiers = normalize.MentionKeys
 	return started

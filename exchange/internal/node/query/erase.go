@@ -88,7 +88,7 @@ func (l *Ledger) checkShared(index uint64, access ledger.Entry, reason ledger.Er
 	if reason != ledger.EraseRequest {
 		return nil
 	}
-	body, _, err := l.services.Party.BodyOf(access)
+	body, _, err := l.services.Member.BodyOf(access)
 	if err == nil && body.Subject.RollSize() > 1 {
 		return fmt.Errorf("entry %d is part of a match of %d people, and cannot be erased at one person's request",
 			index, body.Subject.RollSize())
@@ -195,7 +195,7 @@ func (l *Ledger) shown(rows []exchange.LedgerRow) error {
 		if row.Kind == ledger.KindErase.String() && row.Result == ledger.Committed.String() {
 			at, gone = row.Index, true
 		}
-		if gone || !l.cluster.Current() {
+		if gone || !l.cluster.CaughtUp() {
 			row.Open, row.Item, row.Views, row.Purpose, row.Case, row.Operator, row.Unit, row.Supervisor, row.Authority, row.Signed, row.Rule, row.Reasons = false, "", nil, "", "", "", "", "", "", nil, "", nil
 			row.DeferredUntil = time.Time{}
 		}

@@ -31,11 +31,11 @@ func (l *Ledger) permit(ctx context.Context, index uint64, r admin.EraseRequest)
 		return permit{}, unapproved(fmt.Sprintf("the approval is for entry %d and the reason %s",
 			approval.Form.Entry, approval.Form.Reason))
 	}
-	if err := l.services.Party.Sync(ctx); err != nil { // a signer may just have left
+	if err := l.services.Member.Sync(ctx); err != nil { // a signer may just have left
 		return permit{}, err
 	}
 	self := l.host.Config.Department
-	f, err := l.services.Party.Fact(ctx, ledger.FactMember, string(self))
+	f, err := l.services.Member.Fact(ctx, ledger.FactMember, string(self))
 	if err != nil {
 		return permit{}, err
 	}
@@ -53,13 +53,13 @@ func (l *Ledger) permit(ctx context.Context, index uint64, r admin.EraseRequest)
 // checkRetention refuses an erasure while the department has to be able to say how it used what it was given, unless
 // two administrators have approved it for another reason than the end of that period.
 func (l *Ledger) checkRetention(ctx context.Context, index uint64, leaf ledger.Leaf, p permit) error {
-	law, err := l.services.Party.Law(ctx)
+	law, err := l.services.Member.Law(ctx)
 	if err != nil {
 		return err
 	}
 	until := l.host.Config.Retention.RecordsUntil(law, leaf.At())
 	switch {
-	case !l.host.Clock().Before(until) && l.services.Party.ClockAgreed(ctx):
+	case !l.host.Clock().Before(until) && l.services.Member.ClockAgreed(ctx):
 		return nil
 	case p.reason == ledger.EraseRetention:
 		return fmt.Errorf("the detail of entry %d must be retained until %s", index, until.Format(time.DateOnly))

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -17,7 +17,7 @@ const matchSpan = exchange.RollLife + time.Hour
 // searches the public part of the ledger, because a restored node may lack their details.
 func (l *Ledger) restOfMatch(ctx context.Context, index uint64, leaf ledger.Leaf, e ledger.Entry) (
 	others []uint64, _ error) {
-	body, _, err := l.services.Party.BodyOf(e)
+	body, _, err := l.services.Member.BodyOf(e)
 	if err != nil || body.Subject.RollSize() == 0 {
 		return nil, err
 	}
@@ -52,14 +52,14 @@ func (l *Ledger) restOfMatch(ctx context.Context, index uint64, leaf ledger.Leaf
 
 // isOfMatch compares an access with a match by its roll or, without its detail, by the duty that each match registers.
 func (l *Ledger) isOfMatch(index uint64, match ledger.Body) (bool, error) {
-	_, e, err := l.services.Party.EntryAt(index)
+	_, e, err := l.services.Member.EntryAt(index)
 	if errors.Is(err, ledger.ErrArchived) { // an access is pruned only once its detail is gone
 		return false, nil
 	} else if err != nil {
 		return false, err
 	}
-	body, gap, err := l.services.Party.BodyOf(e)
-	if gap == party.GapAbsent {
+	body, gap, err := l.services.Member.BodyOf(e)
+	if gap == local.GapAbsent {
 		duty := e.Access.Basis.At(ledger.SlotAuthority).Key
 		return duty != "" && duty == match.Authority, err
 	}

@@ -10,7 +10,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/node/cluster"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
@@ -19,8 +19,8 @@ import (
 // Export writes an evidence file of all entries of a range, up to the newest there is where its end is 0. With details, those that this department can open are in it. The
 // export is recorded first.
 func (l *Ledger) Export(ctx context.Context, by admin.Principal, r verify.Range, details bool, w io.Writer) (x admin.Exported, err error) {
-	if !l.cluster.Current() {
-		return x, cluster.NotCurrent("node.Export")
+	if !l.cluster.CaughtUp() {
+		return x, cluster.NotCaughtUp("node.Export")
 	}
 	l.cluster.Refresh(ctx)
 	if size := l.host.Ledger.Size(); r.First >= size || r.Next > size {
@@ -69,7 +69,7 @@ func (l *Ledger) Export(ctx context.Context, by admin.Principal, r verify.Range,
 		if !details || ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		raw, _, err := l.services.Party.Body(e.Author, e.ID)
+		raw, _, err := l.services.Member.Body(e.Author, e.ID)
 		return raw, err
 	}
 	x.Details, err = verify.ExportRange(w, l.host.ID.Engine, key, verify.RangeSelection{Range: r, Exporter: l.host.Config.Department, Created: l.host.Clock(),
@@ -100,5 +100,5 @@ func (l *Ledger) cosignedRange(ctx context.Context, r verify.Range) (whole ledge
 
 // proving lists the leaves that show what a decision rested on.
 func (l *Ledger) proving(a *ledger.Access, b ledger.Body) ([]uint64, error) {
-	return grounds.Proving(l.host.ID.Engine, l.host.Ledger, a, b)
+	return decision.Proving(l.host.ID.Engine, l.host.Ledger, a, b)
 }

@@ -118,12 +118,12 @@ func (l *Ledger) guard(op string) (check func() error, err error) {
 	return l.index.Guard(), l.whole(op)
 }
 
-func declaresEmergency(t ledger.Told) bool {
+func declaresEmergency(t ledger.VerifiedLeaf) bool {
 	return t.Entry.Fact != nil && t.Entry.Fact.Type == ledger.FactEmergency && t.Leaf.Result == ledger.Committed
 }
 
 // indexRow is a ledger subscriber that adds the public part of an entry to the index.
-func (l *Ledger) indexRow(t ledger.Told) {
+func (l *Ledger) indexRow(t ledger.VerifiedLeaf) {
 	leaf, e := t.Leaf, t.Entry
 	row := exchange.LedgerRow{Index: t.Index, Entry: e.ID.String(), Kind: host.KindName(e),
 		Result: leaf.Result.String(), Time: leaf.At(), Author: e.Author, Leaf: hex.EncodeToString(t.Hash[:]),
@@ -154,21 +154,21 @@ func (l *Ledger) indexRow(t ledger.Told) {
 }
 
 // applyErasure is a ledger subscriber that deletes this department's copy of an erased detail.
-func (l *Ledger) applyErasure(t ledger.Told) {
+func (l *Ledger) applyErasure(t ledger.VerifiedLeaf) {
 	if x := t.Entry.Erase; x != nil && t.Leaf.Result == ledger.Committed {
 		if erased, _ := l.index.LookupHeader(x.Holder, x.Entry.String()); l.isParty(x.Holder, erased.Requester) {
 			l.index.Erase(x.Holder, x.Entry.String())
 			l.unfinished.done(awaitDetail, entryName{x.Holder, x.Entry})
 			l.unfinished.add(awaitDeletion, entryName{x.Holder, x.Entry}, t.Index)
 			l.progress.erased.Store(t.Index + 1)
-			l.services.Party.Lifecycle.NoteErasure(erased.Index, erased.Time)
+			l.services.Member.Lifecycle.NoteErasure(erased.Index, erased.Time)
 			l.broker.Erase(x.Holder, x.Entry)
 		}
 	}
 }
 
 // applyDisposal is a ledger subscriber that records a certificate of disposal in the index and in the broker.
-func (l *Ledger) applyDisposal(t ledger.Told) {
+func (l *Ledger) applyDisposal(t ledger.VerifiedLeaf) {
 	e, ack := t.Entry, t.Entry.Ack
 	if ack == nil || ack.Disposed == "" || t.Leaf.Result != ledger.Committed || !l.isParty(ack.Holder, e.Author) {
 		return
@@ -192,7 +192,7 @@ func (l *Ledger) applyDisposal(t ledger.Told) {
 
 // indexDetails is a ledger subscriber that indexes the details of this department's accesses and audited reads, and
 // then marks the batch as searchable.
-func (l *Ledger) indexDetails(batch []ledger.Told) {
+func (l *Ledger) indexDetails(batch []ledger.VerifiedLeaf) {
 	var own []ledger.Entry
 	for _, t := range batch {
 		e := t.Entry
@@ -223,8 +223,8 @@ func (l *Ledger) isParty(parties ...exchange.Dept) bool {
 // AnswersAbout lists the entries by which this department has answered about a subject's
 // item. The search index knows them once it has read as far as upTo.
 func (l *Ledger) AnswersAbout(s exchange.Subject, item exchange.Item, upTo ledger.ID) (ids []ledger.ID, err error) {
-	if row, ok := l.index.Lookup(l.host.Config.Department, upTo.String()); !ok || row.Index >= l.indexed.Load() || !l.cluster.Current() {
-		return nil, cluster.NotCurrent("node.answersAbout")
+	if row, ok := l.index.Lookup(l.host.Config.Department, upTo.String()); !ok || row.Index >= l.indexed.Load() || !l.cluster.CaughtUp() {
+		return nil, cluster.NotCaughtUp("node.answersAbout")
 	}
 	if err := l.whole("node.answersAbout"); err != nil {
 		return nil, err

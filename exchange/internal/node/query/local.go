@@ -47,7 +47,7 @@ func (a Local) Page(ctx context.Context, who string, q exchange.LedgerQuery) (pa
 func (a Local) check(q exchange.LedgerQuery) error {
 	asCompany := exchange.Subject{Kind: exchange.Organisation, ID: q.Subject}
 	switch {
-	case q.Subject != "" && !a.query.services.Party.PopulationOf(asCompany).Has(q.Subject):
+	case q.Subject != "" && !a.query.services.Member.PopulationOf(asCompany).Has(q.Subject):
 		return errors.New("the subject is not a valid citizen number or credit code; " +
 			"write another document as DOCUMENT:NUMBER or passport:COUNTRY:NUMBER")
 	case q.Item != "" && !q.Item.Valid():

@@ -20,7 +20,7 @@ const (
 )
 
 // followMembership is a ledger subscriber.
-func (l *Ledger) followMembership(t ledger.Told) {
+func (l *Ledger) followMembership(t ledger.VerifiedLeaf) {
 	if t.Index >= l.followed { // a rebuild of the index brings all entries again
 		l.membership.Add(ledger.Recorded{Index: t.Index, Leaf: t.Leaf, Entry: t.Entry})
 		l.followed = t.Index + 1
@@ -34,7 +34,7 @@ func (l *Ledger) followMembership(t ledger.Told) {
 }
 
 // inMembership reports whether the membership history depends on an entry that it has taken.
-func (l *Ledger) inMembership(t ledger.Told) bool {
+func (l *Ledger) inMembership(t ledger.VerifiedLeaf) bool {
 	e := &t.Entry
 	return e.Author == exchange.Authority || e.Fact != nil && e.Fact.Type == ledger.FactCert ||
 		e.Clock != nil && l.membership.Needs(t.Index)

@@ -52,8 +52,8 @@ func (a Reader) checkDetails(ctx context.Context, op string, q exchange.LedgerQu
 	switch {
 	case err != nil:
 		return m, err
-	case !a.query.cluster.Current():
-		return m, cluster.NotCurrent(op)
+	case !a.query.cluster.CaughtUp():
+		return m, cluster.NotCaughtUp(op)
 	case len(m.Awaited) > 0 && q.ByDetail() && !q.Partial && !a.partial:
 		return m, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeIndexing, Op: op,
 			Msg: fmt.Sprintf("the result would be incomplete: this node was restored, "+

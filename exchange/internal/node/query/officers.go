@@ -111,7 +111,7 @@ func (a Reader) Count(ctx context.Context, q exchange.LedgerQuery) (exchange.Led
 	if err := check(); err != nil {
 		return exchange.LedgerCounts{}, err
 	}
-	if !a.query.cluster.Current() {
+	if !a.query.cluster.CaughtUp() {
 		counts.Purposes = nil // of details that may have been erased meanwhile
 	}
 	return counts, nil
@@ -128,8 +128,8 @@ func (a Reader) Feed(_ context.Context, after int64, limit int) ([]exchange.Ledg
 	if err != nil {
 		return nil, err
 	}
-	if !a.query.cluster.Current() {
-		return nil, cluster.NotCurrent("node.Feed")
+	if !a.query.cluster.CaughtUp() {
+		return nil, cluster.NotCaughtUp("node.Feed")
 	}
 	rows, gap := a.query.index.After(after, limit)
 	if err := check(); err != nil {
@@ -224,8 +224,8 @@ func (a Reader) Checkpoint(context.Context) (string, error) {
 // export is recorded. The node cannot tell whether a search has chosen the entries, so it marks every file as partial
 // while its searches are.
 func (a Reader) Evidence(ctx context.Context, who string, indices []uint64) ([]byte, error) {
-	if !a.query.cluster.Current() {
-		return nil, cluster.NotCurrent("node.Evidence")
+	if !a.query.cluster.CaughtUp() {
+		return nil, cluster.NotCaughtUp("node.Evidence")
 	}
 	partial, err := a.query.lackingDetails(ctx) // first, because a member may return its details meanwhile
 	if err != nil {
@@ -269,7 +269,7 @@ func (a Reader) selection(ctx context.Context, indices []uint64) (verify.Selecti
 		if err != nil {
 			return sel, err
 		}
-		raw, ok, err := a.query.services.Party.Body(e.Author, e.ID)
+		raw, ok, err := a.query.services.Member.Body(e.Author, e.ID)
 		if err != nil {
 			return sel, err
 		}

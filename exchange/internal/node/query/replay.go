@@ -7,7 +7,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/node/cluster"
 )
 
@@ -28,29 +28,29 @@ func (l *Ledger) ReplayChecked(ctx context.Context, req admin.ReplayRequest) (ad
 }
 
 func (l *Ledger) replay(ctx context.Context, req admin.ReplayRequest, checked bool) (page admin.Replayed, err error) {
-	if !l.cluster.Current() {
-		return page, cluster.NotCurrent("node.Replay")
+	if !l.cluster.CaughtUp() {
+		return page, cluster.NotCaughtUp("node.Replay")
 	}
 	if err := l.awaitWhole(ctx, "node.Replay"); err != nil {
 		return page, err
 	}
 	var book governance.RuleBook
-	if book.Words, err = l.services.Party.Words(ctx); err != nil {
+	if book.Vocabulary, err = l.services.Member.RuleVocabulary(ctx); err != nil {
 		return page, err
 	}
-	book.Words.Published = checked
+	book.Vocabulary.Published = checked
 	if err := book.Parse(l.host.Config.Department, req.Rules, req.Restrictions); err != nil {
 		return page, err
 	}
 	draft := l.broker.Draft(book.Rules, book.Restrictions)
 	rows, next, err := l.index.Search(exchange.LedgerQuery{Dept: l.host.Config.Department, From: req.From, Page: exchange.Page{Cursor: req.Cursor, Limit: replayPage}})
-	page = admin.Replayed{Flips: []admin.Flip{}, Unjudged: map[party.Gap]uint64{}, Next: next}
+	page = admin.Replayed{Flips: []admin.Flip{}, Unjudged: map[local.Gap]uint64{}, Next: next}
 	for _, row := range rows {
 		l.host.Priority.Yield(ctx)
 		if err := ctx.Err(); err != nil {
 			return page, err
 		}
-		r, err := draft.Rejudge(row.Index)
+		r, err := draft.Reevaluate(row.Index)
 		if err != nil {
 			return page, fmt.Errorf("entry %d: %w", row.Index, err)
 		}

@@ -24,8 +24,8 @@ func (s Subjects) awaitIndexed(ctx context.Context, size uint64) error {
 	for s.query.indexed.Load() < size && ctx.Err() == nil {
 		host.Sleep(ctx, 5*time.Millisecond)
 	}
-	if s.query.indexed.Load() < size || !s.query.cluster.Current() {
-		return cluster.NotCurrent("node.Subjects")
+	if s.query.indexed.Load() < size || !s.query.cluster.CaughtUp() {
+		return cluster.NotCaughtUp("node.Subjects")
 	}
 	return s.query.index.Damaged()
 }
@@ -54,8 +54,8 @@ func (s Subjects) About(
 	if err := s.query.shown(all); err != nil {
 		return nil, err
 	}
-	if !s.query.cluster.Current() { // shown has then closed every row
-		return nil, cluster.NotCurrent("node.Subjects")
+	if !s.query.cluster.CaughtUp() { // shown has then closed every row
+		return nil, cluster.NotCaughtUp("node.Subjects")
 	}
 	return slices.DeleteFunc(all, func(row exchange.LedgerRow) bool { return !known(row) }), nil
 }

@@ -51,7 +51,7 @@ func (l *Ledger) reopenViewing(e ledger.Entry) {
 	if v.Sight == "" && !l.isParty(e.Author) { // its record may be arriving just now
 		return
 	}
-	l.index.Look(e.Author, e.ID.String(), v)
+	l.index.AddViewing(e.Author, e.ID.String(), v)
 	l.unfinished.done(awaitCopy, entryName{e.Author, e.ID})
 	l.unfinished.done(awaitDetail, entryName{e.Author, e.ID})
 }

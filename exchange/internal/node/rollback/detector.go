@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"xinqiao/crypto/canon"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/privacy/recovery"
@@ -102,7 +102,7 @@ func (d *Detector) Advance(context.Context) error {
 }
 
 // Check schedules a reconciliation if records were lost. Call it once the ledger has caught up with the leader.
-func (d *Detector) Check(ctx context.Context, p *party.Party) error {
+func (d *Detector) Check(ctx context.Context, p *local.Member) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.host.RecordsChecked.Store(true)
@@ -117,7 +117,7 @@ func (d *Detector) Check(ctx context.Context, p *party.Party) error {
 	return errors.Join(d.save(), host.ClearRecordsLost(d.host.Config))
 }
 
-func (d *Detector) scheduleLosses(ctx context.Context, p *party.Party) error {
+func (d *Detector) scheduleLosses(ctx context.Context, p *local.Member) error {
 	end := d.host.Ledger.Verified()
 	known := min(d.log.Known, end)
 	lost := host.RecordsLost(d.host.Config)
@@ -147,13 +147,13 @@ func (d *Detector) scheduleLosses(ctx context.Context, p *party.Party) error {
 }
 
 // lacksDetail reports whether an entry records or acknowledges an access whose detail cannot be read here.
-func lacksDetail(p *party.Party, e ledger.Entry) bool {
+func lacksDetail(p *local.Member, e ledger.Entry) bool {
 	lacks := func(key []byte) bool {
 		_, stored, err := p.Bodies.Get(key)
 		return err != nil || !stored
 	}
 	if e.Ack == nil {
-		return e.Access != nil && lacks(party.BodyKey(e.Author, e.ID))
+		return e.Access != nil && lacks(local.BodyKey(e.Author, e.ID))
 	}
-	return slices.ContainsFunc(e.Ack.Entries, func(id ledger.ID) bool { return lacks(party.BodyKey(e.Ack.Holder, id)) })
+	return slices.ContainsFunc(e.Ack.Entries, func(id ledger.ID) bool { return lacks(local.BodyKey(e.Ack.Holder, id)) })
 }

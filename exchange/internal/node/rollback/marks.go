@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/internal/core/lifecycle"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/ledger"
 )
@@ -45,11 +45,11 @@ func mask(h *host.Host, entry ledger.ID, raw gm.Digest) (gm.Digest, error) {
 
 func isTrace(e ledger.Entry) bool { return e.Statement != nil && e.Statement.Type == traceType }
 
-// Mark is party.Party.Mark.
+// Mark is local.Member.Mark.
 func (t *Tracer) Mark(ctx context.Context, m lifecycle.Mark) error {
 	ctx, cancel := context.WithTimeout(ctx, markWithin)
 	defer cancel()
-	return party.LedgerError("node.Mark", t.append(ctx, m))
+	return local.LedgerError("node.Mark", t.append(ctx, m))
 }
 
 // Begin tells the Tracer that the records agree with the ledger. Only from then on can it vouch for their marks.
@@ -62,7 +62,7 @@ func (t *Tracer) Begin() error {
 }
 
 // ReadMarks fills in the marks that this department has made since restore.Entries.
-func (t *Tracer) ReadMarks(ctx context.Context, p *party.Party, restore *lifecycle.Restore) (err error) {
+func (t *Tracer) ReadMarks(ctx context.Context, p *local.Member, restore *lifecycle.Restore) (err error) {
 	if _, restore.AllMarked, err = t.table.Get([]byte(markingKey)); err != nil {
 		return err
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/privacy/recovery"
@@ -60,7 +60,7 @@ func (s *Survey) lostDeposits(ctx context.Context) (map[string]recovery.Loss, er
 	h := s.host
 	var items []exchange.CatalogueItem
 	if err := h.Ledger.Read(ctx, func(v *ledger.View) error {
-		reader := grounds.NewReader(h.ID.Engine, h.Ledger.Origin(), h.Log)
+		reader := decision.NewReader(h.ID.Engine, h.Ledger.Origin(), h.Log)
 		for _, l := range reader.Holdings(v, h.Config.Department).Items {
 			items = append(items, *l.CatalogueItem)
 		}

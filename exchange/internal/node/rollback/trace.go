@@ -37,7 +37,7 @@ func NewTracer(h *host.Host, db *records.DB) *Tracer {
 		table: records.NewPlain(db, "restore", records.Empty(), records.Indefinite, records.Kept)}
 }
 
-// Trace is party.Party.Trace. A single change waits for its statement, and those of an import share one a second.
+// Trace is local.Member.Trace. A single change waits for its statement, and those of an import share one a second.
 func (t *Tracer) Trace(ctx context.Context) {
 	t.due.Store(true)
 	if !t.busy.Swap(true) {

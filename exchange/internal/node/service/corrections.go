@@ -22,8 +22,8 @@ func (c corrections) Corrections(ctx context.Context, p exchange.Page) ([]exchan
 
 // stored is Corrections without the leader, for a caller that shows no values.
 func (c corrections) stored(ctx context.Context, p exchange.Page) ([]exchange.Correction, string, error) {
-	if !c.service.cluster.Current() {
-		return nil, "", cluster.NotCurrent("node.Corrections")
+	if !c.service.cluster.CaughtUp() {
+		return nil, "", cluster.NotCaughtUp("node.Corrections")
 	}
 	return c.service.services.Corrections.List(ctx, p)
 }
@@ -36,8 +36,8 @@ func (s *Service) OnCorrection(fn func(ctx context.Context, response string) err
 
 // FileCorrection asks a holder to correct a value.
 func (c corrections) FileCorrection(ctx context.Context, system string, f exchange.CorrectionForm) (exchange.Correction, error) {
-	if !c.service.cluster.Current() {
-		return exchange.Correction{}, cluster.NotCurrent("node.FileCorrection")
+	if !c.service.cluster.CaughtUp() {
+		return exchange.Correction{}, cluster.NotCaughtUp("node.FileCorrection")
 	}
 	if c.service.onCorrection != nil {
 		if err := c.service.onCorrection(ctx, f.Exchange); err != nil {
@@ -49,16 +49,16 @@ func (c corrections) FileCorrection(ctx context.Context, system string, f exchan
 
 // AnswerCorrection says what this department has done about a value of its own.
 func (c corrections) AnswerCorrection(ctx context.Context, system, id string, r exchange.CorrectionRuling) (exchange.Correction, error) {
-	if !c.service.cluster.Current() {
-		return exchange.Correction{}, cluster.NotCurrent("node.AnswerCorrection")
+	if !c.service.cluster.CaughtUp() {
+		return exchange.Correction{}, cluster.NotCaughtUp("node.AnswerCorrection")
 	}
 	return c.service.services.Corrections.Rule(ctx, system, id, r)
 }
 
 // Correction returns one of them.
 func (c corrections) Correction(ctx context.Context, id string) (exchange.Correction, error) {
-	if !c.service.cluster.Current() {
-		return exchange.Correction{}, cluster.NotCurrent("node.Correction")
+	if !c.service.cluster.CaughtUp() {
+		return exchange.Correction{}, cluster.NotCaughtUp("node.Correction")
 	}
 	if err := c.service.cluster.SyncWithLeader(ctx); err != nil {
 		return exchange.Correction{}, err

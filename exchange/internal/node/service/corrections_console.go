@@ -20,7 +20,7 @@ func (c ReceivedCorrections) Show(ctx context.Context, officer, id string) (none
 	if err != nil {
 		return none, err
 	}
-	if found.Holder != c.Service.services.Party.Self {
+	if found.Holder != c.Service.services.Member.Self {
 		return none, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
 			Msg: "the correction is about another department's data"}
 	}

@@ -14,16 +14,16 @@ type disposals struct{ service *Service }
 
 // Overdue returns a page of the answers whose time is over.
 func (d disposals) Overdue(ctx context.Context, p exchange.Page) ([]exchange.Overdue, string, error) {
-	if !d.service.cluster.Current() {
-		return nil, "", cluster.NotCurrent("node.Overdue")
+	if !d.service.cluster.CaughtUp() {
+		return nil, "", cluster.NotCaughtUp("node.Overdue")
 	}
 	return d.service.broker.Overdue(ctx, p)
 }
 
 // Dispose has it certified that data was disposed of.
 func (d disposals) Dispose(ctx context.Context, system string, f exchange.DisposalForm) (exchange.Certified, error) {
-	if !d.service.cluster.Current() {
-		return exchange.Certified{}, cluster.NotCurrent("node.Dispose")
+	if !d.service.cluster.CaughtUp() {
+		return exchange.Certified{}, cluster.NotCaughtUp("node.Dispose")
 	}
 	return d.service.broker.Dispose(ctx, system, f)
 }

@@ -31,8 +31,8 @@ func (f files) Copy(ctx context.Context, system, id string, field exchange.Field
 }
 
 func (f files) open(ctx context.Context, system, id string, field exchange.Field) (*broker.Copy, error) {
-	if !f.service.cluster.Current() {
-		return nil, cluster.NotCurrent("node.Copy")
+	if !f.service.cluster.CaughtUp() {
+		return nil, cluster.NotCaughtUp("node.Copy")
 	}
 	c, err := f.service.broker.Copy(ctx, system, id, field)
 	if err == nil && f.service.onCopy != nil {
@@ -47,7 +47,7 @@ func (f files) ReadableCopy(ctx context.Context, system, id string, field exchan
 	if err != nil {
 		return nil, err
 	}
-	maker := readable.Maker{Party: f.service.services.Party, Department: func(d exchange.Dept) string {
+	maker := readable.Maker{Member: f.service.services.Member, Department: func(d exchange.Dept) string {
 		return cmp.Or(f.service.host.Members()[d].Name, string(d))
 	}, SealRoots: f.service.host.SealRoots()}
 	archive, hash, err := maker.Make(ctx, c)
@@ -99,6 +99,6 @@ func (s *Service) CheckCopy(ctx context.Context, a admin.CopyAct) (exchange.Anno
 
 // CheckReadable verifies the annotated document of a readable copy.
 func (s *Service) CheckReadable(ctx context.Context, a admin.ReadableAct) (string, error) {
-	p := s.services.Party
+	p := s.services.Member
 	return readable.Verify(p.Engine, readable.Claim(a), readable.ByLedger(ctx, p))
 }

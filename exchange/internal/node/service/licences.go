@@ -33,8 +33,8 @@ func (l licences) Licence(ctx context.Context, id string) (exchange.Licence, err
 
 // Lapsed returns a page of a system's answers about licences that are not valid any more.
 func (l licences) Lapsed(ctx context.Context, system string, p exchange.Page) ([]exchange.Lapsed, string, error) {
-	if !l.service.cluster.Current() {
-		return nil, "", cluster.NotCurrent("node.Lapsed")
+	if !l.service.cluster.CaughtUp() {
+		return nil, "", cluster.NotCaughtUp("node.Lapsed")
 	}
 	return l.service.broker.Lapsed(ctx, system, p)
 }
@@ -103,14 +103,14 @@ func (s *Service) licenseRow(ctx context.Context, f exchange.LicenceForm, check 
 	return admin.LicenceRow{Licence: &l}
 }
 
-// Lapsing lists them. Who looks is recorded, since it tells whose they are.
-func (s *Service) Lapsing(ctx context.Context, by admin.Principal) (admin.LapsingList, error) {
+// Expiring lists them. Who looks is recorded, since it tells whose they are.
+func (s *Service) Expiring(ctx context.Context, by admin.Principal) (admin.ExpiringList, error) {
 	list, more, err := s.services.Licences.Expiring()
 	if err == nil && len(list) > 0 {
 		err = s.query.RecordView(ctx, by, "show", len(list), map[string]string{"licence": "ending"})
 	}
 	if err != nil {
-		return admin.LapsingList{}, err
+		return admin.ExpiringList{}, err
 	}
-	return admin.LapsingList{Licences: append([]exchange.Lapsing{}, list...), More: more}, nil
+	return admin.ExpiringList{Licences: append([]exchange.Lapsing{}, list...), More: more}, nil
 }

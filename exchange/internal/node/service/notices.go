@@ -20,8 +20,8 @@ func (s notices) DueNotices(ctx context.Context, system string, p exchange.Page)
 
 // due is DueNotices without some that are not the system's.
 func (s notices) due(ctx context.Context, system string, p exchange.Page, foreign func(exchange.OwedNotice) bool) ([]exchange.OwedNotice, string, error) {
-	if !s.service.cluster.Current() {
-		return nil, "", cluster.NotCurrent("node.DueNotices")
+	if !s.service.cluster.CaughtUp() {
+		return nil, "", cluster.NotCaughtUp("node.DueNotices")
 	}
 	list, next, err := s.service.services.Notices.Due(ctx, p)
 	if err != nil {
@@ -36,16 +36,16 @@ func (s notices) due(ctx context.Context, system string, p exchange.Page, foreig
 
 // DeliverNotice records that the person was told.
 func (s notices) DeliverNotice(ctx context.Context, system, id string, d exchange.Delivery) (exchange.OwedNotice, error) {
-	if !s.service.cluster.Current() {
-		return exchange.OwedNotice{}, cluster.NotCurrent("node.DeliverNotice")
+	if !s.service.cluster.CaughtUp() {
+		return exchange.OwedNotice{}, cluster.NotCaughtUp("node.DeliverNotice")
 	}
 	return s.service.services.Notices.MarkDelivered(ctx, system, id, d)
 }
 
 // DeferNotice withholds a notice until a date.
 func (s notices) DeferNotice(ctx context.Context, system, id string, d exchange.Deferral) (exchange.OwedNotice, error) {
-	if !s.service.cluster.Current() {
-		return exchange.OwedNotice{}, cluster.NotCurrent("node.DeferNotice")
+	if !s.service.cluster.CaughtUp() {
+		return exchange.OwedNotice{}, cluster.NotCaughtUp("node.DeferNotice")
 	}
 	return s.service.services.Notices.Defer(ctx, system, id, d)
 }
@@ -64,8 +64,8 @@ func (s notices) Inquiries(ctx context.Context, system string, p exchange.Page) 
 }
 
 func (s *Service) inquiries(ctx context.Context, p exchange.Page) ([]exchange.Inquiry, string, error) {
-	if !s.cluster.Current() {
-		return nil, "", cluster.NotCurrent("node.Inquiries")
+	if !s.cluster.CaughtUp() {
+		return nil, "", cluster.NotCaughtUp("node.Inquiries")
 	}
 	return s.services.Consents.Unconfirmed(ctx, p)
 }
@@ -78,8 +78,8 @@ func (s notices) Confirm(ctx context.Context, system, id string, r exchange.Repl
 // Notices returns a page of what people were not told yet, deferred or due.
 func (s *Service) Notices(ctx context.Context, cursor string) (page admin.NoticePage, err error) {
 	page.Notices = []admin.NoticeInfo{}
-	if !s.cluster.Current() {
-		return page, cluster.NotCurrent("node.Notices")
+	if !s.cluster.CaughtUp() {
+		return page, cluster.NotCaughtUp("node.Notices")
 	}
 	list, next, err := s.services.Notices.Undelivered(ctx, exchange.Page{Cursor: cursor})
 	for _, o := range list {

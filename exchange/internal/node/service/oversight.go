@@ -15,8 +15,8 @@ func (s *Service) Ready(op string) error {
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeIndexing, Op: op, Hint: "retry shortly",
 			Msg: fmt.Sprintf("the search index is being built: %d of %d entries are indexed", of-lag, of)}
 	}
-	if !s.cluster.Current() {
-		return cluster.NotCurrent(op)
+	if !s.cluster.CaughtUp() {
+		return cluster.NotCaughtUp(op)
 	}
 	return nil
 }

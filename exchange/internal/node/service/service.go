@@ -39,9 +39,9 @@ func (s *Service) WithBackends(c server.Config) server.Config {
 	c.Exchanges, c.Notices, c.Corrections, c.Disposals = answers{s}, notices{s}, corrections{s}, disposals{s}
 	c.Licences, c.Files, c.ReadableCopies = licences{s}, files{s}, files{s}
 	c.Authorities = s.services.Consents
-	c.Catalogue = s.services.Party
+	c.Catalogue = s.services.Member
 	c.Ledger = s.query.Reader(exchange.BySystem)
-	c.PopulationOf, c.Read = s.services.Party.PopulationOf, s.cluster.Read
+	c.PopulationOf, c.Read = s.services.Member.PopulationOf, s.cluster.Read
 	c.CallDuties = consent.NewCallDuties(s.services.Consents)
 	c.Limits = &s.host.Limits
 	c.Unit = func(u exchange.Unit) server.Unit { return within{s, u} }
@@ -53,8 +53,8 @@ type answers struct{ service *Service }
 
 // Ask conducts one exchange.
 func (a answers) Ask(ctx context.Context, system, key string, q exchange.Question) (exchange.Answer, error) {
-	if !a.service.cluster.Current() {
-		return exchange.Answer{}, cluster.NotCurrent("node.Ask")
+	if !a.service.cluster.CaughtUp() {
+		return exchange.Answer{}, cluster.NotCaughtUp("node.Ask")
 	}
 	a.service.host.Priority.NoteExchange()
 	return a.service.broker.Ask(ctx, system, key, q)
@@ -62,16 +62,16 @@ func (a answers) Ask(ctx context.Context, system, key string, q exchange.Questio
 
 // Answered returns an earlier answer.
 func (a answers) Answered(ctx context.Context, system, id string) (exchange.Answer, error) {
-	if !a.service.cluster.Current() {
-		return exchange.Answer{}, cluster.NotCurrent("node.Answered")
+	if !a.service.cluster.CaughtUp() {
+		return exchange.Answer{}, cluster.NotCaughtUp("node.Answered")
 	}
 	return a.service.broker.Outcome(ctx, system, id)
 }
 
 // AskLater is Ask for a system that does not wait.
 func (a answers) AskLater(ctx context.Context, system, key string, q exchange.Question) (exchange.Answer, error) {
-	if !a.service.cluster.Current() {
-		return exchange.Answer{}, cluster.NotCurrent("node.AskLater")
+	if !a.service.cluster.CaughtUp() {
+		return exchange.Answer{}, cluster.NotCaughtUp("node.AskLater")
 	}
 	return a.service.broker.AskLater(ctx, system, key, q)
 }

@@ -157,7 +157,7 @@ func (w within) PrintedReceipt(ctx context.Context, id string) (string, error) {
 
 // Narrow has a consent of the unit's cover less.
 func (w within) Narrow(ctx context.Context, system, id string, from exchange.Heard, to exchange.Narrowing) (exchange.AuthorityInfo, error) {
-	if err := w.heard(ctx, id, from); err != nil {
+	if err := w.checkWitness(ctx, id, from); err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
 	return w.service.services.Consents.Narrow(ctx, system, id, from, to)
@@ -171,8 +171,8 @@ func (w within) owns(ctx context.Context, id string) error {
 	return w.service.services.Consents.CheckUnit(id, w.unit)
 }
 
-// heard refuses another's record, and another unit's people as those who have heard the person.
-func (w within) heard(ctx context.Context, id string, from exchange.Heard) error {
+// checkWitness refuses another's record, and another unit's people as those who have heard the person.
+func (w within) checkWitness(ctx context.Context, id string, from exchange.Heard) error {
 	err := w.owns(ctx, id)
 	if err == nil && from.By != "" {
 		err = w.ours("/officer", []exchange.Operator{from.By}, w.unit)
@@ -182,7 +182,7 @@ func (w within) heard(ctx context.Context, id string, from exchange.Heard) error
 
 // Withdraw takes back a record of the unit's.
 func (w within) Withdraw(ctx context.Context, system, id string, from exchange.Heard, reason string) (exchange.AuthorityInfo, error) {
-	if err := w.heard(ctx, id, from); err != nil {
+	if err := w.checkWitness(ctx, id, from); err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
 	return w.service.services.Consents.Withdraw(ctx, system, id, from, reason)

@@ -14,7 +14,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/node/editing/fileedit"
 	"xinqiao/exchange/internal/node/host"
@@ -39,8 +39,8 @@ func newLoadHost(h *host.Host) *loads.Host {
 }
 
 // RecordAs has the set record its loads. Call it before the first request or probe.
-func (s *Set) RecordAs(p *party.Party, db *records.DB, restore *recovery.Service) {
-	s.party = p
+func (s *Set) RecordAs(p *local.Member, db *records.DB, restore *recovery.Service) {
+	s.member = p
 	s.Loads = &loads.Recorder{Host: s.disk, Sources: loadSources{s}, Sync: p.Sync, Append: s.appendLoad, Log: p.Log,
 		Approvals:  records.NewTable[loads.Approval](db, "statement", records.Indefinite, records.Kept),
 		Known:      records.NewTable[loads.KnownContract](db, "statement", records.Indefinite, records.Kept),
@@ -56,12 +56,12 @@ func (s *Set) appendLoad(ctx context.Context, c ledger.FactChange) error {
 	const op = "sources.Record"
 	ctx, cancel := context.WithTimeout(ctx, recordWithin)
 	defer cancel()
-	entry := s.party.FactEntry(c)
-	if err := s.party.Append(ctx, op, entry); err != nil {
+	entry := s.member.FactEntry(c)
+	if err := s.member.Append(ctx, op, entry); err != nil {
 		return err
 	}
 	_, _, _, err := s.host.Ledger.Await(ctx, entry.Author, entry.ID)
-	return party.LedgerError(op, err)
+	return local.LedgerError(op, err)
 }
 
 // RecordLoads records the data of the published items. What it cannot record is not served, and a request tries again.
@@ -70,9 +70,9 @@ func (s *Set) RecordLoads(ctx context.Context) {
 	if len(mappings) == 0 || s.host.Upgrade.Active() {
 		return
 	}
-	listed, _ := s.party.Listed(ctx) // fails only if the ledger has halted
+	listed, _ := s.member.Listed(ctx) // fails only if the ledger has halted
 	for _, l := range listed {
-		if _, configured := mappings[l.Item]; !configured || l.Holder != s.party.Self {
+		if _, configured := mappings[l.Item]; !configured || l.Holder != s.member.Self {
 			continue
 		}
 		err := s.Loads.Reinstate(ctx, l.Item)
@@ -83,7 +83,7 @@ func (s *Set) RecordLoads(ctx context.Context) {
 			continue
 		}
 		s.host.Log.Debug("a load is not recorded", "item", l.Item, "err", err)
-		if ctx.Err() != nil || party.IsTransient(err) && exchange.AsError(err).Code != exchange.CodeSource {
+		if ctx.Err() != nil || local.IsTransient(err) && exchange.AsError(err).Code != exchange.CodeSource {
 			return // each further item would wait for the ledger too
 		}
 	}

@@ -16,8 +16,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/material"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/supply/loads"
 	"xinqiao/exchange/internal/supply/source"
@@ -29,9 +29,9 @@ import (
 
 // Set is the sources in use. When they are replaced, requests in progress finish on the old ones.
 type Set struct {
-	Loads *loads.Recorder // set by RecordAs
-	party *party.Party
-	disk  *loads.Host
+	Loads  *loads.Recorder // set by RecordAs
+	member *local.Member
+	disk   *loads.Host
 
 	Failures Failures
 	Servers  Servers

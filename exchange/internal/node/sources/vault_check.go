@@ -127,12 +127,12 @@ func (c *VaultCheck) Report(ctx context.Context) (admin.VaultReport, error) {
 		return admin.VaultReport{}, err
 	}
 	if size <= smallVault || c.known().Faulty() {
-		c.checkAgain(ctx)
+		c.recheck(ctx)
 	}
 	return c.known(), nil
 }
 
-func (c *VaultCheck) checkAgain(ctx context.Context) {
+func (c *VaultCheck) recheck(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, reportWithin)
 	defer cancel()
 	done := make(chan struct{})

@@ -150,7 +150,7 @@ func (g Guard) Filter(systems []server.System, confirmed string) (out Filtered, 
 		if err != nil {
 			return out, err
 		}
-		limited, reason := state.judge(s, snap.Systems[0].Tag)
+		limited, reason := state.evaluate(s, snap.Systems[0].Tag)
 		revoked := reason == admin.HoldReplaced || reason == admin.HoldRemoved
 		switch {
 		case reason == "" || confirmed == HoldPrefix+s.Name && !revoked:
@@ -163,15 +163,15 @@ func (g Guard) Filter(systems []server.System, confirmed string) (out Filtered, 
 		}
 		out.Holds = append(out.Holds, admin.RestoreHold{Name: HoldPrefix + s.Name, Reason: reason})
 	}
-	out.standing = state.keepStanding(out.Waiting)
+	out.standing = state.keepValid(out.Waiting)
 	if len(state.Suspect) < suspects || len(state.Standing) < standing {
 		err = g.table.Put([]byte(guardKey), state)
 	}
 	return out, err
 }
 
-// keepStanding returns the records that still stand, and forgets those of systems that no longer wait.
-func (g *guardState) keepStanding(waiting []server.System) (standing []system) {
+// keepValid returns the records that still stand, and forgets those of systems that no longer wait.
+func (g *guardState) keepValid(waiting []server.System) (standing []system) {
 	g.Standing = slices.DeleteFunc(g.Standing, func(name string) bool {
 		return !slices.ContainsFunc(waiting, func(s server.System) bool { return s.Name == name })
 	})
@@ -183,8 +183,8 @@ func (g *guardState) keepStanding(waiting []server.System) (standing []system) {
 	return standing
 }
 
-// judge returns a system within the limits that the ledger has recorded, and why it is held, if it is.
-func (g guardState) judge(s server.System, tag [8]byte) (limited server.System, reason admin.HoldReason) {
+// evaluate returns a system within the limits that the ledger has recorded, and why it is held, if it is.
+func (g guardState) evaluate(s server.System, tag [8]byte) (limited server.System, reason admin.HoldReason) {
 	limited = s
 	recorded, listed := g.Recorded.find(s.Name)
 	if listed {

@@ -33,7 +33,7 @@ func TestJudge(t *testing.T) {
 	} {
 		restored := want
 		c.edit(&restored)
-		got, reason := state.judge(restored, c.tag)
+		got, reason := state.evaluate(restored, c.tag)
 		if reason != c.reason || reason == admin.HoldNarrowed && !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: got %q and %+v, want %q", name, reason, got, c.reason)
 		}
@@ -42,11 +42,11 @@ func TestJudge(t *testing.T) {
 	older := exchange.Endpoint{Name: "edited", Allowed: "older"}
 	state.Recorded.Systems[0].Endpoints = tagsOf([]exchange.Endpoint{kept, {Name: "edited", Allowed: "newer"}})
 	want.Endpoints = []exchange.Endpoint{kept, older}
-	if got, reason := state.judge(want, current); reason != admin.HoldNarrowed || len(got.Endpoints) != 1 ||
+	if got, reason := state.evaluate(want, current); reason != admin.HoldNarrowed || len(got.Endpoints) != 1 ||
 		!reflect.DeepEqual(got.WithheldEndpoints, []exchange.Endpoint{older}) {
 		t.Errorf("an older template: got %q and %+v", reason, got)
 	}
-	if _, reason := (guardState{}).judge(want, current); reason != admin.HoldUnrecorded {
+	if _, reason := (guardState{}).evaluate(want, current); reason != admin.HoldUnrecorded {
 		t.Errorf("without the feature systems: %q", reason)
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/server"
 	"xinqiao/ledger"
 	"xinqiao/policy/rule"
@@ -79,7 +79,7 @@ func (l *Log) ceiling() (ceiling, error) {
 // verify returns the systems of a list that an owner and a security administrator had signed when it was published.
 func (l *Log) verify(list *ledger.Fact) (map[string]governance.System, error) {
 	member := l.host.Ledger.AppliedFact(ledger.FactMember, exchange.Dept(list.Key))
-	terms, err := grounds.BundleTerms(l.host.Ledger.Origin(), list, member, list.Time)
+	terms, err := decision.BundleTerms(l.host.Ledger.Origin(), list, member, list.Time)
 	if err != nil {
 		return nil, err
 	}

@@ -20,7 +20,7 @@ import (
 // The kinds of event, and their outcomes. An act is Pending if it has only asked for a signature.
 const (
 	Login, Logout, Console, Signature, Command   = "login", "logout", "console", "signature", "command"
-	Succeeded, Refused, Failed, Pending, Unknown = "succeeded", "refused", "failed", "pending", "unknown"
+	Succeeded, Refused, Failed, Pending, unknown = "succeeded", "refused", "failed", "pending", "unknown"
 )
 
 // ExactCount is up to where each repeated refusal is stored. Beyond it, only each doubling is.
@@ -90,7 +90,7 @@ func (l *Log) put(e *Event) error {
 
 // Do runs an act only once its event is stored, and then stores the outcome. act may complete the event.
 func (l *Log) Do(e Event, act func(*Event) error) error {
-	e.Outcome = Unknown
+	e.Outcome = unknown
 	if err := l.Put(&e); err != nil {
 		return err
 	}
@@ -98,7 +98,7 @@ func (l *Log) Do(e Event, act func(*Event) error) error {
 	err := act(&e)
 	if err != nil {
 		e.Outcome = cmp.Or(map[exchange.Kind]string{exchange.Denied: Refused,
-			exchange.Undetermined: Unknown}[exchange.KindOf(err)], Failed)
+			exchange.Undetermined: unknown}[exchange.KindOf(err)], Failed)
 	}
 	_ = l.Put(&e) // the act stays on record, with an unknown outcome
 	return err

@@ -90,7 +90,7 @@ func TestNoActWithoutItsEvent(t *testing.T) {
 	s, l := newSite(t)
 	s.ok(l.Do(Event{Who: "li"}, func(*Event) error { s.failure = errors.New("disk full"); return nil }))
 	err := l.Do(Event{Who: "wang"}, func(*Event) error { t.Error("an act ran without its event"); return nil })
-	if got := s.events(); !exchange.Is(err, exchange.Unavailable) || len(got) != 1 || got[0].Outcome != Unknown {
+	if got := s.events(); !exchange.Is(err, exchange.Unavailable) || len(got) != 1 || got[0].Outcome != unknown {
 		t.Errorf("got %v and %+v, want a refusal and the first act with an unknown outcome", err, got)
 	}
 }

@@ -14,7 +14,7 @@ import (
 
 // CheckApplication returns an error if Apply would refuse a new share request.
 func (s *Service) CheckApplication(ctx context.Context, a Answer) error {
-	list, standing, err := s.shares(ctx)
+	list, snapshot, err := s.shares(ctx)
 	if err != nil {
 		return err
 	}
@@ -24,7 +24,7 @@ func (s *Service) CheckApplication(ctx context.Context, a Answer) error {
 	}) {
 		return ErrDuplicate
 	}
-	return s.CheckAnswer(Share{standing: standing}, a)
+	return s.CheckAnswer(Share{snapshot: snapshot}, a)
 }
 
 // Apply puts a new share request on the ledger, keeps the officer's signature, and returns the request's ID.

@@ -49,19 +49,19 @@ func (r refusal) Refusal() (kind exchange.Kind, field, key string, args []any) {
 // Publisher reads and writes the department's facts on the ledger.
 type Publisher interface {
 	RulesOf(ctx context.Context, dept exchange.Dept) ([]policy.Rule, error)
-	OwnShares(ctx context.Context) (governance.ShareStanding, error)
+	OwnShares(ctx context.Context) (governance.ShareSnapshot, error)
 	Share(ctx context.Context, a governance.ShareAct) (governance.ShareInfo, error)
-	RuleStanding(ctx context.Context) (governance.Standing, error)
-	KeptRules(s governance.Standing, files map[string][]byte) map[string]policy.Rule
+	RuleSnapshot(ctx context.Context) (governance.Snapshot, error)
+	KeptRules(s governance.Snapshot, files map[string][]byte) map[string]policy.Rule
 	PublishKind(ctx context.Context, kind rule.Kind) error
 }
 
 // Drafts reads the texts that the node's administrator edits.
 type Drafts interface {
 	// RuleBook returns the vocabulary of the rules and restrictions, and none of them.
-	RuleBook(s governance.Standing) (governance.RuleBook, error)
+	RuleBook(s governance.Snapshot) (governance.RuleBook, error)
 	// Roster returns nil if the operators match the signed roster.
-	Roster(s governance.Standing, now, until time.Time) (*governance.RosterSigning, error)
+	Roster(s governance.Snapshot, now, until time.Time) (*governance.RosterSigning, error)
 	// Fingerprint changes with every file that a bundle of the kind is made from.
 	Fingerprint(kind rule.Kind) (gm.Digest, error)
 }

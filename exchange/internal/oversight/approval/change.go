@@ -46,13 +46,13 @@ type Change struct {
 	First    exchange.Administrator // who has signed, of HalfSigned
 	Returned *Return                // until it is signed again or reverted
 
-	Payload signing.Payload              // what the signer page receives
-	Roster  governance.RosterChange      // of a roster
-	Names   map[exchange.Operator]string // of its people, where the configuration does not have them
-	Rules   []policy.Rule                // those in new or changed files
-	Before  []policy.Rule                // those that were in changed or removed files
-	Files   map[string][]byte
-	Words   rule.Vocabulary
+	Payload    signing.Payload              // what the signer page receives
+	Roster     governance.RosterChange      // of a roster
+	Names      map[exchange.Operator]string // of its people, where the configuration does not have them
+	Rules      []policy.Rule                // those in new or changed files
+	Before     []policy.Rule                // those that were in changed or removed files
+	Files      map[string][]byte
+	Vocabulary rule.Vocabulary
 
 	Matters  []matterfile.File
 	Findings []matterfile.Finding // about Matters; Changes leaves them out
@@ -123,16 +123,16 @@ func (s *Service) Change(ctx context.Context, kind rule.Kind) (Change, error) {
 }
 
 func (s *Service) changes(ctx context.Context, kinds ...rule.Kind) (list []Change, err error) {
-	standing, err := s.cfg.Publisher.RuleStanding(ctx)
+	snapshot, err := s.cfg.Publisher.RuleSnapshot(ctx)
 	if err != nil {
 		return nil, err
 	}
 	for _, kind := range kinds {
-		c := s.readCurrent(kind, standing)
-		if err := s.addNames(ctx, &c, standing); err != nil {
+		c := s.readCurrent(kind, snapshot)
+		if err := s.addNames(ctx, &c, snapshot); err != nil {
 			return nil, err
 		}
-		if err := s.addReturn(&c, standing); err != nil {
+		if err := s.addReturn(&c, snapshot); err != nil {
 			return nil, err
 		}
 		list = append(list, c)
@@ -141,16 +141,16 @@ func (s *Service) changes(ctx context.Context, kinds ...rule.Kind) (list []Chang
 }
 
 // read fills in a change of which only the kind is set.
-func (s *Service) read(c *Change, standing governance.Standing) (err error) {
+func (s *Service) read(c *Change, snapshot governance.Snapshot) (err error) {
 	now := s.cfg.Clock()
 	until := now.AddDate(1, 0, 0) // as xinqiao policy sign
 	var next *governance.Signing
 	var attached signing.Change
 	var changed []authority.Ticket
 	if c.Kind == rule.KindRoster {
-		roster, err := s.cfg.Drafts.Roster(standing, now, until)
+		roster, err := s.cfg.Drafts.Roster(snapshot, now, until)
 		if e := c.edit; e != nil {
-			roster, err = governance.NextRosterReinstating(s.cfg.Engine, s.cfg.Self, s.cfg.RulesDir, e.People, standing,
+			roster, err = governance.NextRosterReinstating(s.cfg.Engine, s.cfg.Self, s.cfg.RulesDir, e.People, snapshot,
 				now, until, e.Reinstate...)
 		}
 		if err != nil {
@@ -162,17 +162,17 @@ func (s *Service) read(c *Change, standing governance.Standing) (err error) {
 			changed = roster.ChangedTickets()
 		}
 	} else if c.Kind == rule.KindMatters {
-		if next, err = s.nextMatters(c.edit, standing, now, until); err != nil {
+		if next, err = s.nextMatters(c.edit, snapshot, now, until); err != nil {
 			return err
 		}
 		c.sign = next.Sign
 	} else if c.edit != nil {
-		next, err = governance.RuleSigning(s.cfg.Engine, s.cfg.Self, s.cfg.RulesDir, c.edit.Rules, standing, now, until)
+		next, err = governance.RuleSigning(s.cfg.Engine, s.cfg.Self, s.cfg.RulesDir, c.edit.Rules, snapshot, now, until)
 		if c.sign = next.Sign; err != nil {
 			return err
 		}
 	} else {
-		list, err := governance.Signings(s.cfg.Engine, s.cfg.Self, s.cfg.RulesDir, standing, now, until)
+		list, err := governance.Signings(s.cfg.Engine, s.cfg.Self, s.cfg.RulesDir, snapshot, now, until)
 		if err != nil {
 			return err
 		}
@@ -181,15 +181,15 @@ func (s *Service) read(c *Change, standing governance.Standing) (err error) {
 		}
 	}
 	if next == nil {
-		return s.readSigned(c, standing)
+		return s.readSigned(c, snapshot)
 	}
-	if err := s.parse(c, next, standing); err != nil {
+	if err := s.parse(c, next, snapshot); err != nil {
 		return err
 	}
-	if err := s.describe(c, next, attached, standing); err != nil {
+	if err := s.describe(c, next, attached, snapshot); err != nil {
 		return err
 	}
-	return c.abridge(changed, standing.Member(s.cfg.Self).Administrators)
+	return c.abridge(changed, snapshot.Member(s.cfg.Self).Administrators)
 }
 
 // abridge leaves the unchanged people out of the payload of a large roster.
@@ -210,9 +210,9 @@ func (c *Change) abridge(changed []authority.Ticket, administrators []exchange.A
 }
 
 // readSigned fills in a change whose texts need no signature.
-func (s *Service) readSigned(c *Change, standing governance.Standing) error {
+func (s *Service) readSigned(c *Change, snapshot governance.Snapshot) error {
 	_, m, err := governance.ReadSigned(s.cfg.RulesDir, c.Kind)
-	c.Stage, c.Version = Current, standing.Rules.Bundles[c.Kind].Serial
+	c.Stage, c.Version = Current, snapshot.Rules.Bundles[c.Kind].Serial
 	if m.Version > c.Version {
 		c.Stage, c.Version = Unpublished, m.Version
 		c.Since, c.Due = signedAt(m)
@@ -228,7 +228,7 @@ func signedAt(m rule.Manifest) (at, due time.Time) {
 }
 
 // parse applies the checks of xinqiao policy sign, and finds the rules that have changed.
-func (s *Service) parse(c *Change, next *governance.Signing, standing governance.Standing) error {
+func (s *Service) parse(c *Change, next *governance.Signing, snapshot governance.Snapshot) error {
 	if c.Kind == rule.KindMatters {
 		files, err := s.cfg.ParseMatters(s.cfg.Self, 0, next.Files)
 		c.Matters = files
@@ -237,23 +237,24 @@ func (s *Service) parse(c *Change, next *governance.Signing, standing governance
 	}
 	var book governance.RuleBook
 	if c.Kind == rule.KindRoster {
-		err := book.LoadBaseline(s.cfg.Self, standing)
-		c.Words = book.Words
+		err := book.LoadBaseline(s.cfg.Self, snapshot)
+		c.Vocabulary = book.Vocabulary
 		return err
 	}
-	book, err := s.cfg.Drafts.RuleBook(standing)
+	book, err := s.cfg.Drafts.RuleBook(snapshot)
 	if err != nil {
 		return err
 	}
-	words := book.Words
-	words.Published = c.Kind == rule.KindRestrictions // they may speak of other departments' items
-	c.bundle, err = rule.ParsePublished(s.cfg.Self, next.Files, s.cfg.Publisher.KeptRules(standing, next.Files), words)
+	vocabulary := book.Vocabulary
+	vocabulary.Published = c.Kind == rule.KindRestrictions // they may speak of other departments' items
+	c.bundle, err = rule.ParsePublished(s.cfg.Self, next.Files, s.cfg.Publisher.KeptRules(snapshot, next.Files),
+		vocabulary)
 	if err != nil || c.Kind != rule.KindRules {
 		return err
 	}
 	c.Before, c.Rules = next.ChangedRules()
 	c.Files = next.Files
-	c.Words = book.Words
+	c.Vocabulary = book.Vocabulary
 	for i := 0; i < len(c.Rules) && err == nil; i++ { // rules do not overlap, so each can be checked alone
 		_, err = rule.Accesses(c.Rules[i:i+1], book.Baseline, s.cfg.Clock())
 	}
@@ -261,7 +262,7 @@ func (s *Service) parse(c *Change, next *governance.Signing, standing governance
 }
 
 func (s *Service) describe(c *Change, next *governance.Signing, attached signing.Change,
-	standing governance.Standing) (err error) {
+	snapshot governance.Snapshot) (err error) {
 	c.next = next
 	c.Revived = next.Revived
 	bundle, previous := next.Bundle()
@@ -271,7 +272,7 @@ func (s *Service) describe(c *Change, next *governance.Signing, attached signing
 	}
 	c.Stage, c.Version = Unsigned, next.Manifest.Version
 	_, onFile, _ := governance.ReadSigned(s.cfg.RulesDir, c.Kind) // version 0 if it is lost
-	c.Outdated = onFile.Version < standing.Rules.Bundles[c.Kind].Serial
+	c.Outdated = onFile.Version < snapshot.Rules.Bundles[c.Kind].Serial
 	c.Renewal = previous != nil && maps.EqualFunc(next.Files, next.Last, bytes.Equal)
 	if previous != nil {
 		var last rule.Manifest
@@ -293,7 +294,7 @@ func (s *Service) describe(c *Change, next *governance.Signing, attached signing
 		if c.Since = at; c.Due.IsZero() || due.Before(c.Due) {
 			c.Due = due
 		}
-		for _, a := range standing.Member(s.cfg.Self).Administrators {
+		for _, a := range snapshot.Member(s.cfg.Self).Administrators {
 			if bundle.SignedBy(a.Key) {
 				c.First = a
 			}

@@ -21,12 +21,12 @@ var ErrBroken = errors.New("invalid files")
 
 // A RuleDraft is what a rule's form starts from. It lasts for one request.
 type RuleDraft struct {
-	Rule     policy.Rule // a new one has no ID
-	Item     exchange.CatalogueItem
-	Words    rule.Vocabulary
-	Bases    []exchange.BasisKind
-	Revision string                             // changes with the rule files
-	Propose  func(*policy.Rule) (Change, error) // nil removes the rule
+	Rule       policy.Rule // a new one has no ID
+	Item       exchange.CatalogueItem
+	Vocabulary rule.Vocabulary
+	Bases      []exchange.BasisKind
+	Revision   string                             // changes with the rule files
+	Propose    func(*policy.Rule) (Change, error) // nil removes the rule
 }
 
 // A RosterDraft is the operators on the ledger and in the configuration. It lasts for one request.
@@ -82,20 +82,20 @@ type Edit struct {
 
 // Propose returns the change that an edit would make. Nothing is written until an administrator signs.
 func (s *Service) Propose(ctx context.Context, edit Edit) (Change, error) {
-	standing, err := s.cfg.Publisher.RuleStanding(ctx)
+	snapshot, err := s.cfg.Publisher.RuleSnapshot(ctx)
 	if err != nil {
 		return Change{}, err
 	}
 	s.files.Lock()
 	defer s.files.Unlock()
-	current := s.readCurrent(edit.Kind, standing) // it may be broken, and the edit the repair
+	current := s.readCurrent(edit.Kind, snapshot) // it may be broken, and the edit the repair
 	c := Change{Kind: edit.Kind, edit: &edit}
 	for _, p := range current.Roster.Added {
 		if p.Suspended && edit.Reinstate != nil { // the second signer decides on all of them at once
 			edit.Reinstate = append(edit.Reinstate, p.ID)
 		}
 	}
-	if err := s.read(&c, standing); errors.Is(err, rule.ErrTooLarge) {
+	if err := s.read(&c, snapshot); errors.Is(err, rule.ErrTooLarge) {
 		return Change{}, fmt.Errorf("%w: %w", ErrTooLarge, err)
 	} else if err != nil {
 		return Change{}, fmt.Errorf("%w: %w", ErrBroken, err)
@@ -112,7 +112,7 @@ func (s *Service) Propose(ctx context.Context, edit Edit) (Change, error) {
 		c.Save = func(ctx context.Context, signed signing.Signed) error { return s.save(ctx, c, signed) }
 	}
 	c.Revision, c.Replaces = current.Revision, current.Stage == HalfSigned
-	err = s.addNames(ctx, &c, standing)
+	err = s.addNames(ctx, &c, snapshot)
 	return c, err
 }
 

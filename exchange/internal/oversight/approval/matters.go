@@ -27,7 +27,7 @@ type MatterDraft struct {
 func bundleKinds() []rule.Kind { return append(governance.BundleKinds(), rule.KindMatters) }
 
 // nextMatters returns the edit's definitions, or else the files', if they need a signature.
-func (s *Service) nextMatters(edit *Edit, standing governance.Standing, now, until time.Time) (*governance.Signing,
+func (s *Service) nextMatters(edit *Edit, snapshot governance.Snapshot, now, until time.Time) (*governance.Signing,
 	error) {
 	texts, err := governance.ReadMatters(s.cfg.RulesDir)
 	if err != nil {
@@ -36,7 +36,7 @@ func (s *Service) nextMatters(edit *Edit, standing governance.Standing, now, unt
 	if edit != nil {
 		texts = edit.Rules
 	}
-	return governance.MatterSigningOf(s.cfg.Engine, s.cfg.Self, s.cfg.RulesDir, texts, standing, now, until)
+	return governance.MatterSigningOf(s.cfg.Engine, s.cfg.Self, s.cfg.RulesDir, texts, snapshot, now, until)
 }
 
 // review applies the checks of publication to matters that wait for a signature. It evaluates every need, so a list of

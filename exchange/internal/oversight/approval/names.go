@@ -12,19 +12,19 @@ import (
 )
 
 // addNames gives the change's payload, if it has one, the names that the signer page shows beside its codes.
-func (s *Service) addNames(ctx context.Context, c *Change, standing governance.Standing) error {
+func (s *Service) addNames(ctx context.Context, c *Change, snapshot governance.Snapshot) error {
 	if c.Payload.Body == nil {
 		return nil
 	}
 	var book governance.RuleBook
-	if err := book.LoadBaseline(s.cfg.Self, standing); err != nil {
+	if err := book.LoadBaseline(s.cfg.Self, snapshot); err != nil {
 		return err
 	}
 	published, err := s.cfg.Catalogue(ctx)
 	if err != nil {
 		return err
 	}
-	book.Words.Items = slices.Concat(published, c.Words.Items) // a rule may be about a draft
+	book.Vocabulary.Items = slices.Concat(published, c.Vocabulary.Items) // a rule may be about a draft
 	before, err := s.staffBefore(*c)
 	if err != nil {
 		return err
@@ -36,7 +36,7 @@ func (s *Service) addNames(ctx context.Context, c *Change, standing governance.S
 	if c.edit != nil {
 		maps.Copy(c.Names, c.edit.Names)
 	}
-	glossary := signing.Glossary{Words: book.Words, Materials: book.Baseline.Materials,
+	glossary := signing.Glossary{Vocabulary: book.Vocabulary, Materials: book.Baseline.Materials,
 		Operator: func(id exchange.Operator) string { return cmp.Or(c.Names[id], s.cfg.OperatorName(id)) }}
 	c.Payload.Names = glossary.Names(c.Payload)
 	return nil

@@ -24,18 +24,18 @@ type inputs struct {
 }
 
 // readCurrent returns the change that the files of a kind make. The caller holds s.files.
-func (s *Service) readCurrent(kind rule.Kind, standing governance.Standing) Change {
-	held := standing.Rules.Bundles[kind]
+func (s *Service) readCurrent(kind rule.Kind, snapshot governance.Snapshot) Change {
+	held := snapshot.Rules.Bundles[kind]
 	files, unreadable := s.cfg.Drafts.Fingerprint(kind)
-	in := inputs{files: files, baseline: standing.Baseline, member: standing.Member(s.cfg.Self).Version,
-		serial: held.Serial, members: len(standing.Members), struck: len(held.Struck),
+	in := inputs{files: files, baseline: snapshot.Baseline, member: snapshot.Member(s.cfg.Self).Version,
+		serial: held.Serial, members: len(snapshot.Members), struck: len(held.Struck),
 		inForce: held.Content != nil}
 	now := s.cfg.Clock()
 	if last, ok := s.recent[kind]; ok && unreadable == nil && last.inputs == in && last.freshAt(now) {
 		return last.change
 	}
 	c := Change{Kind: kind}
-	if err := s.read(&c, standing); err != nil {
+	if err := s.read(&c, snapshot); err != nil {
 		return Change{Kind: kind, Stage: Broken, Problem: err}
 	}
 	// The reading is kept only if no file has changed under it.

@@ -48,9 +48,9 @@ func (c Change) MayRevert() bool {
 }
 
 // addReturn sets c.Returned, unless somebody has signed since.
-func (s *Service) addReturn(c *Change, standing governance.Standing) error {
+func (s *Service) addReturn(c *Change, snapshot governance.Snapshot) error {
 	r, found, err := s.returns.Get(returnKey(c.Kind))
-	if found && r.Version > standing.Rules.Bundles[c.Kind].Serial && c.Stage != HalfSigned && c.Stage != Unpublished {
+	if found && r.Version > snapshot.Rules.Bundles[c.Kind].Serial && c.Stage != HalfSigned && c.Stage != Unpublished {
 		c.Returned = &r
 	}
 	return err

@@ -65,7 +65,7 @@ type Share struct {
 	Answers  []AnswerKind     // those that are possible now
 	Signers  []signing.Signed // by step; zero unless the step was signed in this console
 
-	standing governance.ShareStanding
+	snapshot governance.ShareSnapshot
 }
 
 // Shares lists the requests and grants in which this department takes part. Requests come last, oldest first.
@@ -74,20 +74,20 @@ func (s *Service) Shares(ctx context.Context) ([]governance.ShareInfo, error) {
 	return list, err
 }
 
-func (s *Service) shares(ctx context.Context) ([]governance.ShareInfo, governance.ShareStanding, error) {
-	standing, err := s.cfg.Publisher.OwnShares(ctx)
+func (s *Service) shares(ctx context.Context) ([]governance.ShareInfo, governance.ShareSnapshot, error) {
+	snapshot, err := s.cfg.Publisher.OwnShares(ctx)
 	if err != nil {
-		return nil, standing, err
+		return nil, snapshot, err
 	}
-	list, err := standing.Shares(s.cfg.Clock())
+	list, err := snapshot.Shares(s.cfg.Clock())
 	return slices.DeleteFunc(list, func(i governance.ShareInfo) bool {
 		return i.Provider != s.cfg.Self && i.Requester != s.cfg.Self
-	}), standing, err
+	}), snapshot, err
 }
 
 // Share returns one of Shares in full, or an error of kind NotFound.
 func (s *Service) Share(ctx context.Context, id string) (Share, error) {
-	list, standing, err := s.shares(ctx)
+	list, snapshot, err := s.shares(ctx)
 	if err != nil {
 		return Share{}, err
 	}
@@ -95,7 +95,7 @@ func (s *Service) Share(ctx context.Context, id string) (Share, error) {
 	if i < 0 {
 		return Share{}, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Msg: "no such request"}
 	}
-	share := Share{ShareInfo: list[i], Signers: make([]signing.Signed, len(list[i].Steps)), standing: only(standing, id)}
+	share := Share{ShareInfo: list[i], Signers: make([]signing.Signed, len(list[i].Steps)), snapshot: only(snapshot, id)}
 	for step := range share.Steps {
 		if share.Signers[step], _, err = s.answers.Get(answerKey(id, step)); err != nil {
 			return Share{}, err
@@ -107,11 +107,11 @@ func (s *Service) Share(ctx context.Context, id string) (Share, error) {
 }
 
 // only keeps the facts that mention a request, so that each check of an answer is cheap.
-func only(s governance.ShareStanding, request string) governance.ShareStanding {
+func only(s governance.ShareSnapshot, request string) governance.ShareSnapshot {
 	id, _ := hex.DecodeString(request)
 	s.Grants = slices.DeleteFunc(s.Grants,
-		func(g governance.StandingGrant) bool { return !bytes.Contains(g.Content, id) })
-	s.Steps = slices.DeleteFunc(s.Steps, func(t governance.StandingStep) bool { return !bytes.Contains(t.Content, id) })
+		func(g governance.SnapshotGrant) bool { return !bytes.Contains(g.Content, id) })
+	s.Steps = slices.DeleteFunc(s.Steps, func(t governance.SnapshotStep) bool { return !bytes.Contains(t.Content, id) })
 	return s
 }
 
@@ -140,7 +140,7 @@ func (s *Service) possible(share Share) (kinds []AnswerKind) {
 
 // CheckAnswer returns an error if the ledger would not accept the answer.
 func (s *Service) CheckAnswer(share Share, a Answer) error {
-	_, _, err := share.standing.Act(a.steps(share.ID)[0], s.cfg.Self, s.cfg.Clock())
+	_, _, err := share.snapshot.Act(a.steps(share.ID)[0], s.cfg.Self, s.cfg.Clock())
 	return err
 }
 

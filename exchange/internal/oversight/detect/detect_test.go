@@ -19,7 +19,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/ledger/index"
@@ -40,7 +40,7 @@ type site struct {
 	disk    *disk
 	now     time.Time
 	tree    *merkle.Tree
-	entries []ledger.Told
+	entries []ledger.VerifiedLeaf
 	bodies  map[uint64]ledger.Body
 	reads   []exchange.Viewing
 	keys    *keyring.Keyring // also the supervisor's
@@ -112,35 +112,37 @@ func (s *site) start() *site {
 	s.cfg.Index = index.New(func(string) index.Tag { return index.Tag{} })
 	s.Detector, err = New(s.cfg)
 	s.ok(err)
-	for _, told := range s.entries {
-		s.open(told)
-		s.deliver(told)
+	for _, verified := range s.entries {
+		s.open(verified)
+		s.deliver(verified)
 	}
 	s.ok(s.Process(s.t.Context()))
 	return s
 }
 
-func (s *site) append(e ledger.Entry, result ledger.Result) ledger.Told {
+func (s *site) append(e ledger.Entry, result ledger.Result) ledger.VerifiedLeaf {
 	e.ID = ledger.NewID()
 	e.Author = "minzheng"
-	told := ledger.Told{Index: s.Size(), Entry: e, Leaf: ledger.Leaf{Time: s.now.UnixMilli(), Result: result}}
-	s.entries, s.now = append(s.entries, told), s.now.Add(time.Second)
+	verified := ledger.VerifiedLeaf{Index: s.Size(), Entry: e, Leaf: ledger.Leaf{Time: s.now.UnixMilli(),
+		Result: result}}
+	s.entries, s.now = append(s.entries, verified), s.now.Add(time.Second)
 	s.tree.Append(s.cfg.Engine.Sum(e.ID[:]))
-	return told
+	return verified
 }
 
-func (s *site) deliver(told ledger.Told) {
-	s.cfg.Index.Add(exchange.LedgerRow{Index: told.Index, Entry: told.Entry.ID.String(), Time: told.Leaf.At(),
-		Result: told.Leaf.Result.String(), Author: "minzheng", Holder: "minzheng", Requester: "zhujian",
-		Outcome: exchange.Allowed, Kind: map[bool]string{true: "access", false: "erase"}[told.Entry.Access != nil]})
-	s.Entries([]ledger.Told{told})
+func (s *site) deliver(verified ledger.VerifiedLeaf) {
+	s.cfg.Index.Add(exchange.LedgerRow{Index: verified.Index, Entry: verified.Entry.ID.String(),
+		Time:   verified.Leaf.At(),
+		Result: verified.Leaf.Result.String(), Author: "minzheng", Holder: "minzheng", Requester: "zhujian",
+		Outcome: exchange.Allowed, Kind: map[bool]string{true: "access", false: "erase"}[verified.Entry.Access != nil]})
+	s.Entries([]ledger.VerifiedLeaf{verified})
 }
 
-func (s *site) open(told ledger.Told) {
-	if body, ok := s.bodies[told.Index]; ok {
-		s.cfg.Index.Open(told.Entry.Author, told.Entry.ID.String(),
+func (s *site) open(verified ledger.VerifiedLeaf) {
+	if body, ok := s.bodies[verified.Index]; ok {
+		s.cfg.Index.Open(verified.Entry.Author, verified.Entry.ID.String(),
 			index.Detail{Operator: body.Operator, Supervisor: body.Supervisor, Signed: body.Signed})
-		s.Opened(told.Entry.Author, told.Entry.ID, body, "")
+		s.Opened(verified.Entry.Author, verified.Entry.ID, body, "")
 	}
 }
 
@@ -150,30 +152,30 @@ func citizen(n uint64) exchange.Subject {
 }
 
 // access appends an access about a new person in one case, and tells the detector nothing.
-func (s *site) access(result ledger.Result, edits ...func(*ledger.Body)) ledger.Told {
-	told := s.append(ledger.Entry{Access: &ledger.Access{Holder: "minzheng", Requester: "zhujian"}}, result)
-	body := ledger.Body{Subject: citizen(told.Index), Case: "ZJ-SECRET", Operator: "op-secret", Unit: "东城窗口"}
+func (s *site) access(result ledger.Result, edits ...func(*ledger.Body)) ledger.VerifiedLeaf {
+	verified := s.append(ledger.Entry{Access: &ledger.Access{Holder: "minzheng", Requester: "zhujian"}}, result)
+	body := ledger.Body{Subject: citizen(verified.Index), Case: "ZJ-SECRET", Operator: "op-secret", Unit: "东城窗口"}
 	for _, edit := range edits {
 		edit(&body)
 	}
-	s.bodies[told.Index] = body
-	return told
+	s.bodies[verified.Index] = body
+	return verified
 }
 
 func (s *site) read(n int, edits ...func(*ledger.Body)) {
 	for range n {
-		told := s.access(ledger.Committed, edits...)
-		s.deliver(told)
-		s.open(told)
+		verified := s.access(ledger.Committed, edits...)
+		s.deliver(verified)
+		s.open(verified)
 	}
 	s.ok(s.Process(s.t.Context()))
 }
 
 func (s *site) erase(first, last uint64) {
-	for _, told := range s.entries[first : last+1] {
-		delete(s.bodies, told.Index)
-		erasure := ledger.Entry{Erase: &ledger.Erase{Holder: "minzheng", Entry: told.Entry.ID}}
-		s.Owners()[0].NoteErasure(told.Index, told.Leaf.At())
+	for _, verified := range s.entries[first : last+1] {
+		delete(s.bodies, verified.Index)
+		erasure := ledger.Entry{Erase: &ledger.Erase{Holder: "minzheng", Entry: verified.Entry.ID}}
+		s.Owners()[0].NoteErasure(verified.Index, verified.Leaf.At())
 		s.deliver(s.append(erasure, ledger.Committed))
 	}
 }
@@ -207,20 +209,20 @@ func TestDetailsArriveInAnyOrder(t *testing.T) {
 		s.open(stale)
 		s.deliver(stale)
 	}
-	var late []ledger.Told
+	var late []ledger.VerifiedLeaf
 	for i := range 12 {
-		told := s.access(ledger.Committed)
+		verified := s.access(ledger.Committed)
 		if i%2 == 0 {
-			s.open(told)
+			s.open(verified)
 			s.ok(s.Process(t.Context()))
 		}
-		s.deliver(told)
+		s.deliver(verified)
 		s.ok(s.Process(t.Context()))
-		late = append(late, told)
+		late = append(late, verified)
 	}
 	s.wants()
-	for _, told := range slices.Backward(late) {
-		s.open(told)
+	for _, verified := range slices.Backward(late) {
+		s.open(verified)
 	}
 	s.ok(s.Process(t.Context()))
 	if f := s.wants("open bulk-reads 12")[0]; f.Reasons[0].Observed != 12 || f.Unit != "东城窗口" {
@@ -272,9 +274,9 @@ func TestFailedWritesLoseNothing(t *testing.T) {
 	s := newSite(t).start()
 	s.read(8)
 	s.disk.failure = errors.New("no space")
-	told := s.access(ledger.Committed)
-	s.deliver(told)
-	s.open(told)
+	verified := s.access(ledger.Committed)
+	s.deliver(verified)
+	s.open(verified)
 	if err := s.Process(t.Context()); !errors.Is(err, s.disk.failure) {
 		t.Errorf("Process: %v", err)
 	}
@@ -492,8 +494,8 @@ func TestWhatTheRulesAreTold(t *testing.T) {
 		record.Collection, record.Collection.Evidence = collection, []gm.Digest{{1}}
 		raw, err := record.Encode()
 		s.ok(err)
-		request := canon.MustMarshal(grounds.Request{Authority: &grounds.AuthorityProof{Record: raw}})
-		if got := basisOf(&ledger.Body{Request: canon.MustMarshal(grounds.Signed{Body: request})}); got != want {
+		request := canon.MustMarshal(decision.Request{Authority: &decision.AuthorityProof{Record: raw}})
+		if got := basisOf(&ledger.Body{Request: canon.MustMarshal(decision.Signed{Body: request})}); got != want {
 			t.Errorf("got %+v, want %+v", got, want)
 		}
 	}

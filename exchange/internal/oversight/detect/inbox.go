@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/privacy/ownrequest"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -57,7 +57,7 @@ func (d *Detector) Opened(author exchange.Dept, entry ledger.ID, detail ledger.B
 }
 
 // Entries is a ledger subscriber. Call it after the search index has the batch and its details.
-func (d *Detector) Entries(batch []ledger.Told) {
+func (d *Detector) Entries(batch []ledger.VerifiedLeaf) {
 	if d.enqueue(batch) < maxInbox {
 		return
 	}
@@ -69,7 +69,7 @@ func (d *Detector) Entries(batch []ledger.Told) {
 }
 
 // enqueue notes a batch's audited reads, and returns the length of the inbox.
-func (d *Detector) enqueue(batch []ledger.Told) int {
+func (d *Detector) enqueue(batch []ledger.VerifiedLeaf) int {
 	in := &d.inbox
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -191,7 +191,7 @@ func isRoutineCheck(e misuse.Event, detail *ledger.Body) bool {
 // basisOf reads the legal basis that the request presented. One that cannot be read counts as self-registered.
 func basisOf(detail *ledger.Body) misuse.Basis {
 	basis := misuse.Basis{ID: detail.Authority}
-	request, err := party.ReadUnverified(detail.Request)
+	request, err := local.ReadUnverified(detail.Request)
 	if err != nil || request.Authority == nil {
 		return basis
 	}

@@ -12,9 +12,9 @@ func (s *site) resume(snapshot []byte, from int) *site {
 	s.Detector, err = New(s.cfg)
 	s.ok(err)
 	s.ok(s.Restore(snapshot))
-	for _, told := range s.entries[from:] {
-		s.open(told)
-		s.deliver(told)
+	for _, verified := range s.entries[from:] {
+		s.open(verified)
+		s.deliver(verified)
 	}
 	s.ok(s.Process(s.t.Context()))
 	return s

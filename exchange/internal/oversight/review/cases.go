@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/oversight/staff"
 	"xinqiao/ledger"
@@ -27,10 +27,10 @@ type Flags interface {
 
 // Config connects Cases to its node. Every field is required.
 type Config struct {
-	Staff *staff.Directory
-	Party *party.Party
-	DB    *records.DB
-	Flags Flags
+	Staff  *staff.Directory
+	Member *local.Member
+	DB     *records.DB
+	Flags  Flags
 	// Ready fails until the node has caught up with the ledger, and so knows of every erasure.
 	Ready func() error
 	// Row reads a ledger row without an audit record.
@@ -57,9 +57,9 @@ func (o Officer) investigates() bool {
 
 // Cases holds the review cases of one node. It is safe for concurrent use.
 type Cases struct {
-	cfg   Config
-	party *party.Party
-	table records.Table[record]
+	cfg    Config
+	member *local.Member
+	table  records.Table[record]
 	// received has the decisions of requesters, by receivedID. They are erased and expire like cases.
 	received *Cases
 
@@ -74,9 +74,9 @@ type Cases struct {
 
 // New returns the cases in cfg.DB and declares their tables.
 func New(cfg Config) *Cases {
-	received := &Cases{cfg: cfg, party: cfg.Party,
+	received := &Cases{cfg: cfg, member: cfg.Member,
 		table: records.NewTable[record](cfg.DB, "reviewnotice", records.UntilExpired, records.Emptied)}
-	return &Cases{cfg: cfg, party: cfg.Party, received: received,
+	return &Cases{cfg: cfg, member: cfg.Member, received: received,
 		table: records.NewTable[record](cfg.DB, "review", records.UntilExpired, records.Emptied)}
 }
 
@@ -117,7 +117,7 @@ func (c *Cases) load() error {
 }
 
 func (c *Cases) save(r *record) error {
-	r.Updated = c.party.Clock().UnixMilli()
+	r.Updated = c.member.Clock().UnixMilli()
 	if err := c.table.Put([]byte(r.ID), *r); err != nil {
 		return err
 	}
@@ -170,7 +170,7 @@ func (c *Cases) List(q exchange.ReviewQuery) (list []exchange.Review, next strin
 		return nil, "", invalidQuery("/cursor", "the cursor was not issued by this node", "start again without it")
 	}
 	found, err := c.find(func(r *record) bool {
-		return (q.State == "" || r.State == q.State) && !party.FromMillis(r.Updated).Before(q.Since) &&
+		return (q.State == "" || r.State == q.State) && !local.FromMillis(r.Updated).Before(q.Since) &&
 			(q.Page.Cursor == "" || r.ID < q.Page.Cursor)
 	})
 	limit := q.Page.Limit

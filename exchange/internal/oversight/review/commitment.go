@@ -9,7 +9,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/ledger"
 )
@@ -27,7 +27,7 @@ func (o Opening) Commitment(e gm.Engine) gm.Digest {
 
 // Proves reports whether the opening matches a commitment and has only valid signatures of the statement, made with
 // the keys that the ledger lists for this department's administrators.
-func (o Opening) Proves(ctx context.Context, p *party.Party, commitment gm.Digest, s signing.Statement) (bool, error) {
+func (o Opening) Proves(ctx context.Context, p *local.Member, commitment gm.Digest, s signing.Statement) (bool, error) {
 	known, err := administrators(ctx, p, p.Self)
 	if err != nil {
 		return false, err
@@ -44,7 +44,7 @@ func (o Opening) Proves(ctx context.Context, p *party.Party, commitment gm.Diges
 }
 
 // administrators returns those whom the ledger lists for a department, former ones included.
-func administrators(ctx context.Context, p *party.Party, dept exchange.Dept) ([]exchange.Administrator, error) {
+func administrators(ctx context.Context, p *local.Member, dept exchange.Dept) ([]exchange.Administrator, error) {
 	fact, err := p.Fact(ctx, ledger.FactMember, string(dept))
 	if err != nil || fact == nil {
 		return nil, err
@@ -63,18 +63,18 @@ func (c *Cases) checked(ctx context.Context, r *record) (exchange.Review, error)
 	if r.Version == 0 {
 		return out, nil
 	}
-	leaf, entry, err := c.party.EntryAt(r.Version - 1)
+	leaf, entry, err := c.member.EntryAt(r.Version - 1)
 	if errors.Is(err, ledger.ErrArchived) {
 		return out, nil
 	} else if err != nil && !errors.Is(err, ledger.ErrNotFound) {
 		return out, err
 	}
 	out.Commitment.State = exchange.CommitmentMismatch
-	if f := entry.Fact; f == nil || f.Type != ledger.FactVerdict || entry.Author != c.party.Self ||
+	if f := entry.Fact; f == nil || f.Type != ledger.FactVerdict || entry.Author != c.member.Self ||
 		leaf.Result != ledger.Committed {
 		return out, nil
 	}
-	ok, err := opening.Proves(ctx, c.party, entry.Fact.Commitment, c.verdictStatement(r))
+	ok, err := opening.Proves(ctx, c.member, entry.Fact.Commitment, c.verdictStatement(r))
 	if ok {
 		out.Commitment.State = exchange.CommitmentVerified
 	}
@@ -92,7 +92,7 @@ func (c *Cases) commitVerdicts(ctx context.Context) error {
 		if err != nil || len(pending) == 0 {
 			return err
 		}
-		head, err := c.party.Fact(ctx, ledger.FactVerdict, string(c.party.Self))
+		head, err := c.member.Fact(ctx, ledger.FactVerdict, string(c.member.Self))
 		if err != nil {
 			return err
 		}
@@ -101,7 +101,7 @@ func (c *Cases) commitVerdicts(ctx context.Context) error {
 		if i >= 0 {
 			err = c.update(pending[i].ID, func(r *record) { r.Version = head.Version })
 		} else {
-			err = c.cfg.Append(ctx, &ledger.FactChange{Type: ledger.FactVerdict, Key: string(c.party.Self),
+			err = c.cfg.Append(ctx, &ledger.FactChange{Type: ledger.FactVerdict, Key: string(c.member.Self),
 				Action: ledger.Set, Commitment: pending[len(pending)-1].Commitment, Replaces: head.Ref().Version})
 		}
 		if err != nil {

@@ -61,14 +61,14 @@ func (r *record) decisionsIn(steps []step, by exchange.Dept) (list []step) {
 func (c *Cases) NotifyHolders(ctx context.Context, send func(context.Context, exchange.Dept, []byte) error) {
 	next := map[*record]time.Time{}       // a case that changes is a new record, and so due at once
 	down := map[exchange.Dept]time.Time{} // until when a holder is not tried
-	jobs.Every(ctx, c.party.Log, settleEvery, "failed to notify holders of verdicts", func(ctx context.Context) error {
-		now := c.party.Clock()
+	jobs.Every(ctx, c.member.Log, settleEvery, "failed to notify holders of verdicts", func(ctx context.Context) error {
+		now := c.member.Clock()
 		maps.DeleteFunc(next, func(_ *record, at time.Time) bool { return !now.Before(at) })
 		due, _ := c.find(func(r *record) bool { // Run reports the error
-			return next[r].IsZero() && len(r.decisionsIn(r.Steps, c.party.Self)) > 0
+			return next[r].IsZero() && len(r.decisionsIn(r.Steps, c.member.Self)) > 0
 		})
 		for _, r := range due {
-			byHolder, err := c.accesses(c.party.Self, r.Entries)
+			byHolder, err := c.accesses(c.member.Self, r.Entries)
 			if err != nil {
 				return err
 			}
@@ -78,7 +78,7 @@ func (c *Cases) NotifyHolders(ctx context.Context, send func(context.Context, ex
 					if now.Before(down[holder]) {
 						next[r] = down[holder]
 					} else if err := send(ctx, holder, canon.MustMarshal(n)); err != nil {
-						c.party.Log.Info("a verdict or suspension awaits delivery", "holder", holder, "err", err)
+						c.member.Log.Info("a verdict or suspension awaits delivery", "holder", holder, "err", err)
 						down[holder] = now.Add(retryNotice)
 						next[r] = down[holder]
 					}
@@ -91,11 +91,11 @@ func (c *Cases) NotifyHolders(ctx context.Context, send func(context.Context, ex
 
 // notices returns a notice for each decision, with its signatures if it has any. held is the holder's part of the case.
 func (c *Cases) notices(r *record, holder exchange.Dept, held *record) (list []notice) {
-	if holder == c.party.Self {
+	if holder == c.member.Self {
 		return nil
 	}
 	for _, s := range r.Steps {
-		decision := held.decisionsIn([]step{s}, c.party.Self)
+		decision := held.decisionsIn([]step{s}, c.member.Self)
 		if len(decision) == 0 {
 			continue
 		}
@@ -104,7 +104,7 @@ func (c *Cases) notices(r *record, holder exchange.Dept, held *record) (list []n
 			signed = []*signing.Signed{r.proposal().Signed, s.Signed}
 		}
 		n := notice{Review: r.ID, Entries: held.Entries, Steps: decision}
-		if entries, proof := signing.Prove(c.party.Engine, holder, signed...); proof != nil {
+		if entries, proof := signing.Prove(c.member.Engine, holder, signed...); proof != nil {
 			n.Entries = entries
 			n.Proof = proof
 		}

@@ -65,7 +65,7 @@ func (c *Cases) open(ctx context.Context, o Officer, same func(*record) bool,
 		}
 		id = ledger.NewID().String()
 		r := &record{ID: id, State: exchange.ReviewOpen,
-			Steps: []step{{Action: exchange.StepOpened, By: o.ID, At: c.party.Clock().UnixMilli()}}}
+			Steps: []step{{Action: exchange.StepOpened, By: o.ID, At: c.member.Clock().UnixMilli()}}}
 		switch err := fill(r); {
 		case err != nil:
 			return err
@@ -91,7 +91,7 @@ func (c *Cases) addFlag(ctx context.Context, r *record) error {
 	}
 	r.Rule = f.Rule
 	c.addOperator(r, f.Department, f.Operator)
-	if f.Officer != "" && f.Department == c.party.Self {
+	if f.Officer != "" && f.Department == c.member.Self {
 		r.Viewers, r.Involved = include(r.Viewers, f.Officer), include(r.Involved, f.Officer)
 	}
 	return c.addRows(ctx, r, f.Entries)
@@ -124,7 +124,7 @@ func (c *Cases) addRow(ctx context.Context, r *record, row exchange.LedgerRow) e
 		return nil
 	}
 	c.addOperator(r, row.Requester, row.Operator)
-	if row.Requester != c.party.Self {
+	if row.Requester != c.member.Self {
 		return nil // another department's IDs name other people
 	}
 	r.involve(row.Supervisor)
@@ -148,7 +148,7 @@ func (c *Cases) addOperator(r *record, dept exchange.Dept, operator exchange.Ope
 		return
 	}
 	r.Operators = include(r.Operators, exchange.ReviewedOperator{Department: dept, Operator: operator})
-	if dept == c.party.Self {
+	if dept == c.member.Self {
 		r.involve(operator)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 )
 
 // An Outcome is what reviews have decided about one ledger entry. It has none of their texts.
@@ -73,7 +73,8 @@ func (c *Cases) Decisions(in Scope) (list []Decision, err error) {
 	own, err := c.find(match)
 	received, failed := c.received.find(match)
 	for _, r := range append(own, received...) {
-		base := Decision{By: c.party.Self, Review: r.ID, Operators: r.Operators, Viewers: r.Viewers, Entries: r.Entries}
+		base := Decision{By: c.member.Self, Review: r.ID, Operators: r.Operators, Viewers: r.Viewers,
+			Entries: r.Entries}
 		if from, _, foreign := strings.Cut(r.ID, "/"); foreign {
 			base.By, base.Review = exchange.Dept(from), ""
 		}
@@ -82,7 +83,7 @@ func (c *Cases) Decisions(in Scope) (list []Decision, err error) {
 		}
 		for _, s := range r.decisionsIn(r.Steps, base.By) {
 			d := base
-			d.At = party.FromMillis(s.At)
+			d.At = local.FromMillis(s.At)
 			suspended := s.Operator != ""
 			d.Outcome = Outcome{UnverifiedVerdict: s.Verdict, UnverifiedSuspension: suspended}
 			if d.Review != "" || r.Verified {

@@ -31,7 +31,7 @@ func (c *Cases) Receive(ctx context.Context, from exchange.Dept, message []byte)
 	return c.received.locked(func() error {
 		slices.Sort(n.Entries)
 		byHolder, err := c.accesses(from, slices.Compact(n.Entries))
-		held := byHolder[c.party.Self]
+		held := byHolder[c.member.Self]
 		if held == nil {
 			return err
 		}
@@ -58,28 +58,28 @@ func (c *Cases) verify(ctx context.Context, from exchange.Dept, n notice) (bool,
 		return false, nil
 	}
 	s := n.Steps[0]
-	x := signing.Excerpt{Kind: signing.KindSuspension, Origin: c.party.Ledger.Origin(), Department: from,
-		Holder: c.party.Self, Entries: n.Entries, Review: n.Review, Verdict: s.Verdict, Suspended: s.Operator}
+	x := signing.Excerpt{Kind: signing.KindSuspension, Origin: c.member.Ledger.Origin(), Department: from,
+		Holder: c.member.Self, Entries: n.Entries, Review: n.Review, Verdict: s.Verdict, Suspended: s.Operator}
 	signers := 1
 	if s.Action == exchange.StepConfirmed {
 		x.Kind = signing.KindVerdict
 		signers = 2
 	}
-	keys, err := n.Proof.Verify(c.party.Engine, x, signers)
+	keys, err := n.Proof.Verify(c.member.Engine, x, signers)
 	if err != nil {
 		return false, err
 	}
-	if err := c.party.Sync(ctx); err != nil {
+	if err := c.member.Sync(ctx); err != nil {
 		return false, err
 	}
-	listed, err := administrators(ctx, c.party, from)
+	listed, err := administrators(ctx, c.member, from)
 	if err != nil {
 		return false, err
 	}
 	for i, key := range keys {
 		maySign := func(a exchange.Administrator) bool {
 			hasRole := Officer{Role: a.Role}.investigates() || i > 0 && a.Role == exchange.OwnerAdmin
-			return a.Key == key && hasRole && a.SignsAt(c.party.Clock())
+			return a.Key == key && hasRole && a.SignsAt(c.member.Clock())
 		}
 		if !slices.ContainsFunc(listed, maySign) {
 			return false, nil
@@ -95,7 +95,7 @@ func (c *Cases) receivedID(from exchange.Dept, n notice, r *record) (string, err
 	if r.Verified { // without the time, which is not signed: a replay with another time is the same decision
 		content = []any{n.Proof.Salt, r.Steps[0].Verdict, r.Steps[0].Operator, r.Entries}
 	}
-	sum, err := c.party.Keys.LocalTag("flags", canon.MustMarshal(content)) // keyed: the ID is stored in the clear
+	sum, err := c.member.Keys.LocalTag("flags", canon.MustMarshal(content)) // keyed: the ID is stored in the clear
 	return fmt.Sprintf("%s/%s/%x", from, n.Review, sum[:16]), err
 }
 

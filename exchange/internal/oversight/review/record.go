@@ -7,7 +7,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/oversight/signing"
 )
 
@@ -126,18 +126,18 @@ func (r *record) public() exchange.Review {
 	proposal := r.proposal()
 	out := exchange.Review{ID: r.ID, State: r.State, Flag: r.Flag, Rule: r.Rule, Operators: slices.Clone(r.Operators),
 		Viewers: slices.Clone(r.Viewers), Entries: append([]uint64{}, r.Entries...),
-		Opened: party.FromMillis(r.Steps[0].At), Updated: party.FromMillis(r.Updated),
+		Opened: local.FromMillis(r.Steps[0].At), Updated: local.FromMillis(r.Updated),
 		Justification: justification.Text, Verdict: proposal.Verdict, Reason: proposal.Text}
 	for _, s := range r.Steps {
-		shown := exchange.ReviewStep{Action: s.Action, By: s.By, At: party.FromMillis(s.At), Text: s.Text,
+		shown := exchange.ReviewStep{Action: s.Action, By: s.By, At: local.FromMillis(s.At), Text: s.Text,
 			Verdict: s.Verdict, Operator: s.Operator}
 		if s.Due != 0 {
-			shown.Due = party.FromMillis(s.Due)
+			shown.Due = local.FromMillis(s.Due)
 		}
 		out.Steps = append(out.Steps, shown)
 	}
 	if asked, _ := r.last(exchange.StepAsked); r.State == exchange.ReviewAwaitingJustification {
-		out.Due = party.FromMillis(asked.Due)
+		out.Due = local.FromMillis(asked.Due)
 	}
 	if r.Commitment != (gm.Digest{}) {
 		out.Commitment = &exchange.VerdictCommitment{State: exchange.CommitmentPending,

@@ -48,8 +48,8 @@ func (r Refusal) Refusal() (kind exchange.Kind, field, key string, args []any) {
 	return exchange.Invalid, fields[r], r.Key(), nil
 }
 
-// MaxText limits a question, justification or reason, in characters.
-const MaxText = 2000
+// maxText limits a question, justification or reason, in characters.
+const maxText = 2000
 
 // CleanText is audit.CleanText with its fault as a Refusal.
 func CleanText(text string, limit int) (string, error) {

@@ -17,8 +17,8 @@ func TestCleanText(t *testing.T) {
 	for text, want := range map[string]error{
 		" 帮朋友查的\r\n第二行 ":               nil,
 		"事项 000725001000000725001":     nil,
-		strings.Repeat("字", MaxText):   nil,
-		strings.Repeat("字", MaxText+1): ErrLongText,
+		strings.Repeat("字", maxText):   nil,
+		strings.Repeat("字", maxText+1): ErrLongText,
 		" \u3000\u200b\n":              ErrNoText,
 		"a\x1b[2Jb":                    ErrCharacters,
 		"a\u202eb":                     ErrCharacters,
@@ -26,7 +26,7 @@ func TestCleanText(t *testing.T) {
 		"查了11010519491231002X。":        ErrIdentifier,
 		"１１０１０５１９４９１２３１００２ｘ": ErrIdentifier,
 	} {
-		if _, err := CleanText(text, MaxText); !errors.Is(err, want) {
+		if _, err := CleanText(text, maxText); !errors.Is(err, want) {
 			t.Errorf("%.40q: got %v, want %v", text, err, want)
 		}
 	}

@@ -6,12 +6,12 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/oversight/signing"
 )
 
 // NewStatement returns a department's statement, without the fields that are empty.
-func NewStatement(p *party.Party, kind string, fields ...signing.Field) signing.Statement {
+func NewStatement(p *local.Member, kind string, fields ...signing.Field) signing.Statement {
 	return signing.Statement{Kind: kind, Origin: p.Ledger.Origin(), Department: p.Self,
 		Fields: slices.DeleteFunc(fields, func(f signing.Field) bool { return f.Value == "" })}
 }
@@ -20,7 +20,7 @@ func NewStatement(p *party.Party, kind string, fields ...signing.Field) signing.
 func (c *Cases) statement(r *record, next step) signing.Statement {
 	switch next.Action {
 	case exchange.StepSuspended:
-		return NewStatement(c.party, signing.KindSuspension,
+		return NewStatement(c.member, signing.KindSuspension,
 			signing.Field{Name: "review", Value: r.ID},
 			signing.Field{Name: "operator", Value: string(next.Operator)},
 			signing.Field{Name: "reason", Value: next.Text})
@@ -38,7 +38,7 @@ func (c *Cases) verdictStatement(r *record) signing.Statement {
 	}
 	justification, _ := r.last(exchange.StepJustified)
 	proposal, number := r.last(exchange.StepProposed)
-	statement := NewStatement(c.party, signing.KindVerdict,
+	statement := NewStatement(c.member, signing.KindVerdict,
 		signing.Field{Name: "review", Value: r.ID},
 		signing.Field{Name: "operator", Value: strings.Join(append(people, r.Viewers...), ", ")},
 		signing.Field{Name: "entries", Value: signing.Ranges(r.Entries)},
@@ -53,11 +53,11 @@ func (c *Cases) verdictStatement(r *record) signing.Statement {
 
 // split divides a case's entries among the other departments that will be notified of a proposal or a suspension.
 func (c *Cases) split(r *record, next step) (*signing.Split, error) {
-	byHolder, err := c.accesses(c.party.Self, r.Entries)
+	byHolder, err := c.accesses(c.member.Self, r.Entries)
 	entries := map[exchange.Dept][]uint64{}
 	for holder, held := range byHolder {
-		concerned := next.Action == exchange.StepProposed || len(held.decisionsIn([]step{next}, c.party.Self)) > 0
-		if concerned && holder != c.party.Self {
+		concerned := next.Action == exchange.StepProposed || len(held.decisionsIn([]step{next}, c.member.Self)) > 0
+		if concerned && holder != c.member.Self {
 			entries[holder] = held.Entries
 		}
 	}

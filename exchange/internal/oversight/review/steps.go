@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/internal/oversight/staff"
 )
@@ -92,7 +92,7 @@ func (c *Cases) plan(r *record, o Officer, a Act) (s step, err error) {
 	if err := r.permits(c.cfg.Staff, o, a.Action); err != nil {
 		return s, err
 	}
-	now := c.party.Clock()
+	now := c.member.Clock()
 	s = step{Action: a.Action, By: o.ID, At: now.UnixMilli()}
 	switch a.Action {
 	case exchange.StepAsked:
@@ -107,12 +107,12 @@ func (c *Cases) plan(r *record, o Officer, a Act) (s step, err error) {
 		s.Verdict = r.proposal().Verdict
 		return s, nil
 	case exchange.StepSuspended:
-		own := exchange.ReviewedOperator{Department: c.party.Self, Operator: a.Operator}
+		own := exchange.ReviewedOperator{Department: c.member.Self, Operator: a.Operator}
 		if s.Operator = a.Operator; !slices.Contains(r.Operators, own) {
 			return s, ErrOperator
 		}
 	}
-	s.Text, err = CleanText(a.Text, MaxText)
+	s.Text, err = CleanText(a.Text, maxText)
 	return s, err
 }
 
@@ -128,9 +128,9 @@ func (c *Cases) advance(before *record, s step) *record {
 	case exchange.StepProposed:
 		r.State = exchange.ReviewAwaitingSignature
 	case exchange.StepConfirmed:
-		r.State, r.Salt = exchange.ReviewClosed, party.Nonce()
+		r.State, r.Salt = exchange.ReviewClosed, local.Nonce()
 		opening, _ := r.opening()
-		r.Commitment = opening.Commitment(c.party.Engine)
+		r.Commitment = opening.Commitment(c.member.Engine)
 	}
 	return r
 }
@@ -217,14 +217,14 @@ func (c *Cases) suspend(ctx context.Context, id string, s step) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), suspendWithin)
 	defer cancel()
 	if err := c.cfg.Suspend(ctx, s.Operator); err != nil {
-		return party.LedgerError("suspend an operator", err)
+		return local.LedgerError("suspend an operator", err)
 	}
 	return c.update(id, func(r *record) { r.Steps = append(r.Steps, s) })
 }
 
 // Serving reports whether an operator is on this department's roster and not suspended.
 func (c *Cases) Serving(ctx context.Context, operator exchange.Operator) (bool, error) {
-	_, err := c.party.ActiveTicket(ctx, "read the roster", "", operator, false)
+	_, err := c.member.ActiveTicket(ctx, "read the roster", "", operator, false)
 	if exchange.Is(err, exchange.Invalid) {
 		return false, nil
 	}

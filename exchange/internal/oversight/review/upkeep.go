@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/jobs"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 )
 
 const (
@@ -54,7 +54,7 @@ func (c *Cases) applyErasures() error {
 	for _, r := range c.byID {
 		if slices.ContainsFunc(r.Entries, func(index uint64) bool { return erased[index] }) {
 			r = r.clone()
-			r.erase(erased, c.party.Clock())
+			r.erase(erased, c.member.Clock())
 			if err := c.save(r); err != nil {
 				return err
 			}
@@ -68,7 +68,7 @@ func (c *Cases) applyErasures() error {
 
 // Run applies erasures, updates flags and appends commitments until ctx ends.
 func (c *Cases) Run(ctx context.Context) {
-	jobs.Every(ctx, c.party.Log, settleEvery, "failed to update review cases", func(ctx context.Context) error {
+	jobs.Every(ctx, c.member.Log, settleEvery, "failed to update review cases", func(ctx context.Context) error {
 		if c.cfg.Ready() != nil {
 			return nil
 		}
@@ -82,7 +82,7 @@ func (c *Cases) trySettle(ctx context.Context, work ...func(context.Context) err
 	defer cancel()
 	for _, do := range work {
 		if err := do(ctx); err != nil {
-			c.party.Log.Debug("an update of review cases is left to the background", "err", err)
+			c.member.Log.Debug("an update of review cases is left to the background", "err", err)
 		}
 	}
 }
@@ -123,13 +123,13 @@ func (c *Cases) updateFlags(ctx context.Context) error {
 }
 
 func (c *Cases) expire(ctx context.Context) error {
-	law, err := c.party.Law(ctx)
+	law, err := c.member.Law(ctx)
 	if err != nil {
 		return err
 	}
 	return c.locked(func() error {
 		for id, r := range c.byID {
-			if c.party.Clock().Before(c.cfg.KeptUntil(law, party.FromMillis(r.Updated))) {
+			if c.member.Clock().Before(c.cfg.KeptUntil(law, local.FromMillis(r.Updated))) {
 				continue
 			}
 			if err := c.table.Delete([]byte(id)); err != nil {

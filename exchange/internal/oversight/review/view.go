@@ -56,7 +56,7 @@ func (c *Cases) View(ctx context.Context, o Officer, id string) (View, error) {
 		CanPropose: can(exchange.StepProposed), CanConfirm: can(exchange.StepConfirmed),
 		CanSuspend: can(exchange.StepSuspended)}
 	for _, p := range r.Operators {
-		if p.Department != c.party.Self {
+		if p.Department != c.member.Self {
 			v.Foreign = append(v.Foreign, p)
 		} else if serving, err := c.Serving(ctx, p.Operator); err != nil {
 			return View{}, err
@@ -75,12 +75,12 @@ func (c *Cases) View(ctx context.Context, o Officer, id string) (View, error) {
 
 func (c *Cases) defaultDue(ctx context.Context) (time.Time, error) {
 	days := calendar.Shipped()
-	base, err := c.party.Baseline(ctx)
+	base, err := c.member.Baseline(ctx)
 	if err == nil && base != nil {
 		days, err = days.With(base.Calendar...)
 	}
 	if err != nil {
 		return time.Time{}, err
 	}
-	return days.After(c.party.Clock(), justifyWithin).End, nil
+	return days.After(c.member.Clock(), justifyWithin).End, nil
 }

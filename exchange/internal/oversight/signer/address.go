@@ -15,10 +15,10 @@ const defaultPort = "8443"
 // hostName matches a DNS name. A browser would read one whose last label is a number as an IP address.
 var hostName = regexp.MustCompile(`^([a-z0-9_-]+\.)*[a-z][a-z0-9_-]*$`)
 
-// ParseAddress returns a node's host as a browser sends it in the Host header. It accepts what people type or paste:
+// parseAddress returns a node's host as a browser sends it in the Host header. It accepts what people type or paste:
 // a bare host, full-width characters from a Chinese input method, or the URL of any page of the node. The port
 // defaults to 8443, or to 443 in a URL.
-func ParseAddress(text string) (host string, err error) {
+func parseAddress(text string) (host string, err error) {
 	text = strings.ToLower(strings.Trim(strings.Map(halfWidth, text), " \t\r\n\u00a0\u200b\ufeff\"'“”<>,;."))
 	port := "443"
 	scheme, rest, isURL := strings.Cut(text, "://")
@@ -33,12 +33,12 @@ func ParseAddress(text string) (host string, err error) {
 	}
 	u, err := url.Parse("https://" + rest)
 	if err != nil || u.User != nil || scheme != "https" && scheme != "http" {
-		return "", ErrAddress
+		return "", errAddress
 	}
 	if u.Port() != "" {
 		n, err := strconv.ParseUint(u.Port(), 10, 16)
 		if err != nil || n == 0 {
-			return "", ErrAddress
+			return "", errAddress
 		}
 		port = strconv.FormatUint(n, 10)
 	}
@@ -46,7 +46,7 @@ func ParseAddress(text string) (host string, err error) {
 	if ip, err := netip.ParseAddr(name); err == nil && ip.Zone() == "" {
 		name = ip.Unmap().String()
 	} else if !hostName.MatchString(name) {
-		return "", ErrAddress
+		return "", errAddress
 	}
 	return strings.TrimSuffix(net.JoinHostPort(name, port), ":443"), nil
 }

@@ -30,7 +30,7 @@ var addresses = map[string]string{
 func TestParseAddress(t *testing.T) {
 	t.Parallel()
 	for text, want := range addresses {
-		if got, err := ParseAddress(text); got != want || (err == nil) != (want != "") {
+		if got, err := parseAddress(text); got != want || (err == nil) != (want != "") {
 			t.Errorf("ParseAddress(%q) = %q, %v; want %q", text, got, err, want)
 		}
 	}
@@ -42,14 +42,14 @@ func FuzzParseAddress(f *testing.F) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		host, err := ParseAddress(text)
+		host, err := parseAddress(text)
 		if err != nil {
 			return
 		}
 		if u, err := url.Parse("https://" + host); err != nil || u.Host != host {
 			t.Fatalf("%q is not a host: %v", host, err)
 		}
-		if again, err := ParseAddress("https://" + host); again != host {
+		if again, err := parseAddress("https://" + host); again != host {
 			t.Fatalf("%q is read back as %q: %v", host, again, err)
 		}
 	})

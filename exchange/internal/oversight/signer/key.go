@@ -10,25 +10,25 @@ import (
 
 const minPassphrase = 12 // characters
 
-// A NewKey is the two files that an officer saves.
-type NewKey struct {
+// A newKey is the two files that an officer saves.
+type newKey struct {
 	File        []byte `json:"file"`   // encrypted under the passphrase
 	Public      []byte `json:"public"` // PEM, for the roster
 	Fingerprint string `json:"fingerprint"`
 }
 
 // CreateKey makes a key file under a passphrase that was typed twice.
-func CreateKey(passphrase, repeated string) (NewKey, error) {
+func CreateKey(passphrase, repeated string) (newKey, error) {
 	switch {
 	case utf8.RuneCountInString(passphrase) < minPassphrase:
-		return NewKey{}, ErrWeak
+		return newKey{}, errWeak
 	case passphrase != repeated:
-		return NewKey{}, ErrRepeat
+		return newKey{}, errRepeat
 	}
 	keys, file, err := keyring.CreateInMemory([]byte(passphrase), gm.Emmansun())
 	if err != nil {
-		return NewKey{}, err
+		return newKey{}, err
 	}
 	public := keys.SignPublic()
-	return NewKey{file, gm.MarshalPublicPEM(public), signing.Fingerprint(gm.Emmansun(), public.Bytes())}, keys.Close()
+	return newKey{file, gm.MarshalPublicPEM(public), signing.Fingerprint(gm.Emmansun(), public.Bytes())}, keys.Close()
 }

@@ -8,7 +8,7 @@ import (
 func TestCreateKey(t *testing.T) {
 	t.Parallel()
 	const passphrase = "long enough now"
-	for first, want := range map[string]error{"只有六个汉字": ErrWeak, passphrase + " ": ErrRepeat} {
+	for first, want := range map[string]error{"只有六个汉字": errWeak, passphrase + " ": errRepeat} {
 		if _, err := CreateKey(first, passphrase); !errors.Is(err, want) {
 			t.Errorf("%q: %v, want %v", first, err, want)
 		}

@@ -18,15 +18,15 @@ import (
 
 // The text of each error is the key of the page's message about it.
 var (
-	ErrAddress    = errors.New("address")
-	ErrNotKeyring = errors.New("not-keyring")
+	errAddress    = errors.New("address")
+	errNotKeyring = errors.New("not-keyring")
 	ErrDamaged    = errors.New("damaged")
 	ErrVersion    = errors.New("version")
 	ErrPassphrase = errors.New("passphrase")
-	ErrWeak       = errors.New("weak")
-	ErrRepeat     = errors.New("repeat")
-	ErrNotNode    = errors.New("not-node")
-	ErrNotShown   = errors.New("not-shown")
+	errWeak       = errors.New("weak")
+	errRepeat     = errors.New("repeat")
+	errNotNode    = errors.New("not-node")
+	errNotShown   = errors.New("not-shown")
 )
 
 // challengeForm excludes line breaks, with which a node could append a command to the signed bytes.
@@ -46,7 +46,7 @@ type Session struct {
 
 // Unlock opens the content of a key file for the node at an address.
 func Unlock(file, passphrase []byte, address string) (*Session, error) {
-	host, err := ParseAddress(address)
+	host, err := parseAddress(address)
 	if err != nil {
 		return nil, err
 	}
@@ -54,7 +54,7 @@ func Unlock(file, passphrase []byte, address string) (*Session, error) {
 	keys, err := keyring.Decode(file, passphrase, engine)
 	switch {
 	case errors.Is(err, keyring.ErrNotKeyring):
-		return nil, ErrNotKeyring
+		return nil, errNotKeyring
 	case errors.Is(err, keyring.ErrPassphrase):
 		return nil, ErrPassphrase
 	case errors.Is(err, keyring.ErrVersion):
@@ -95,7 +95,7 @@ type Display struct {
 func (s *Session) Receive(reply []byte) (Display, error) {
 	var inbox signing.Inbox
 	if err := json.Unmarshal(reply, &inbox); err != nil || inbox.Officer == "" {
-		return Display{}, ErrNotNode
+		return Display{}, errNotNode
 	}
 	if !reflect.DeepEqual(inbox, s.latest) {
 		s.shown++
@@ -127,7 +127,7 @@ func (s *Session) render(inbox signing.Inbox) Display {
 // Answer answers a challenge with the command to sign or to decline the request that Receive returned last.
 func (s *Session) Answer(challenge []byte, serial int, sign bool) (signing.Envelope, error) {
 	if serial != s.shown || s.latest.ID == "" || sign && s.display.View == nil {
-		return signing.Envelope{}, ErrNotShown
+		return signing.Envelope{}, errNotShown
 	}
 	if !sign {
 		return s.command(challenge, signing.Command{Verb: signing.VerbDecline, ID: s.latest.ID})
@@ -151,7 +151,7 @@ func (s *Session) command(challenge []byte, c signing.Command) (signing.Envelope
 func (s *Session) seal(reply []byte, domain string, about []byte) (signing.Envelope, error) {
 	var asked signing.Envelope
 	if json.Unmarshal(reply, &asked) != nil || !challengeForm.MatchString(asked.Challenge) {
-		return signing.Envelope{}, ErrNotNode
+		return signing.Envelope{}, errNotNode
 	}
 	e := signing.Envelope{Challenge: asked.Challenge, Key: rule.AdminKey(s.keys.SignPublic()), About: about}
 	sig, err := s.keys.Sign(domain, e.Body(s.Host))

@@ -36,7 +36,7 @@ func inbox(domain, verdict string) []byte {
 func TestSignsOnlyWhatItShowed(t *testing.T) {
 	t.Parallel()
 	s := newSession(t)
-	if _, err := s.Answer([]byte(challenge), 0, true); !errors.Is(err, ErrNotShown) {
+	if _, err := s.Answer([]byte(challenge), 0, true); !errors.Is(err, errNotShown) {
 		t.Errorf("without a request: %v", err)
 	}
 	shown := must(s.Receive(inbox(signing.Domain, "justified")))
@@ -44,7 +44,7 @@ func TestSignsOnlyWhatItShowed(t *testing.T) {
 		t.Error("an unchanged request is shown anew")
 	}
 	swapped := must(s.Receive(inbox(signing.Domain, "misuse")))
-	if _, err := s.Answer([]byte(challenge), shown.Serial, true); !errors.Is(err, ErrNotShown) {
+	if _, err := s.Answer([]byte(challenge), shown.Serial, true); !errors.Is(err, errNotShown) {
 		t.Errorf("after the node swapped the request under its ID: %v", err)
 	}
 	var command signing.Command
@@ -58,7 +58,7 @@ func TestSignsOnlyWhatItShowed(t *testing.T) {
 
 	for _, domain := range []string{signing.LoginDomain, signing.CommandDomain, "xinqiao/suspension/v1", ""} {
 		d := must(s.Receive(inbox(domain, "justified")))
-		if _, err := s.Answer([]byte(challenge), d.Serial, true); d.View != nil || !errors.Is(err, ErrNotShown) {
+		if _, err := s.Answer([]byte(challenge), d.Serial, true); d.View != nil || !errors.Is(err, errNotShown) {
 			t.Errorf("domain %q: %v", domain, err)
 		}
 		if _, err := s.Answer([]byte(challenge), d.Serial, false); err != nil {
@@ -76,7 +76,7 @@ func TestLogInSignsNoCommand(t *testing.T) {
 		t.Error("the log-in is not over the host and the challenge alone")
 	}
 	for _, reply := range []string{`{"challenge": "c\n{}"}`, `{}`, `<html>`} {
-		if _, err := s.LogIn([]byte(reply)); !errors.Is(err, ErrNotNode) {
+		if _, err := s.LogIn([]byte(reply)); !errors.Is(err, errNotNode) {
 			t.Errorf("reply %s: %v", reply, err)
 		}
 	}

@@ -37,10 +37,10 @@ const maxAttachment = 32 << 20
 
 func (p Payload) change() (c Change, err error) {
 	if len(p.Attachment) > maxAttachment {
-		return c, ErrMalformed
+		return c, errMalformed
 	}
 	if rest, err := canon.UnmarshalFirst(p.Attachment, &c); err != nil || len(rest) > 0 {
-		return Change{}, ErrMalformed
+		return Change{}, errMalformed
 	}
 	return c, nil
 }
@@ -49,12 +49,12 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 	var m rule.Manifest
 	c, err := p.change()
 	if canon.Unmarshal(p.Body, &m) != nil || err != nil || m.Suite != gm.Suite || m.Form != rule.Form {
-		return View{}, ErrMalformed
+		return View{}, errMalformed
 	}
 	// A change of administrators is signed in the same domain, but the console never asks for one.
 	kinds := []rule.Kind{rule.KindRules, rule.KindRestrictions, rule.KindRoster, rule.KindMatters, rule.KindRecall}
 	if !slices.Contains(kinds, m.Kind) {
-		return View{}, ErrDomain
+		return View{}, errDomain
 	}
 	previous, version, err := v.previous(m, c.Previous)
 	if err != nil || !m.Covers(v.engine, c.Files) {
@@ -69,7 +69,7 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 	if m.Kind == rule.KindRecall {
 		var f exchange.RecallForm
 		if len(c.Files) != 1 || json.Unmarshal(c.Files[rule.RecallFile], &f) != nil {
-			return View{}, ErrMalformed
+			return View{}, errMalformed
 		}
 		item := Row{Label: messages.Lookup("row.item"), Value: p.Names.text("item", string(f.Item))}
 		view.Rows = append([]Row{item, v.row("reason", f.Reason),
@@ -196,12 +196,12 @@ func (v *Viewer) rosters(view *View, oldFiles, newFiles map[string][]byte, ticke
 	before, after map[string][]byte, err error) {
 	next, err := authority.DecodeRoster(newFiles[rule.RosterFile])
 	if err != nil || len(newFiles) != 1 {
-		return nil, nil, ErrMalformed
+		return nil, nil, errMalformed
 	}
 	var last authority.Roster
 	if len(oldFiles) > 0 {
 		if last, err = authority.DecodeRoster(oldFiles[rule.RosterFile]); err != nil {
-			return nil, nil, ErrMalformed
+			return nil, nil, errMalformed
 		}
 	}
 	was, is := v.people(last, tickets), v.people(next, tickets)

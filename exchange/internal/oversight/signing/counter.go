@@ -61,7 +61,7 @@ func (b Batch) Payload(e gm.Engine) (Payload, error) {
 func (v *Viewer) batch(p Payload) (View, error) {
 	var b Batch
 	if json.Unmarshal(p.Attachment, &b) != nil || len(b.Names) != len(b.Requests) {
-		return View{}, ErrMalformed
+		return View{}, errMalformed
 	}
 	if want, err := b.Payload(v.engine); err != nil || !bytes.Equal(want.Body, p.Body) {
 		return View{}, ErrMismatch
@@ -76,7 +76,7 @@ func (v *Viewer) batch(p Payload) (View, error) {
 	for i, request := range b.Requests {
 		q, ok := parseLeaf(request.Statement)
 		if !ok {
-			return View{}, ErrMalformed
+			return View{}, errMalformed
 		}
 		name := func(code any) string {
 			return fmt.Sprintf("%s (%s)", mark(b.Names[i][fmt.Sprint(code)]), code)
@@ -129,11 +129,11 @@ var inquiryForm = regexp.MustCompile(
 func (v *Viewer) inquiry(p Payload) (View, error) {
 	m := inquiryForm.FindStringSubmatch(string(p.Body))
 	if m == nil {
-		return View{}, ErrMalformed
+		return View{}, errMalformed
 	}
 	expires, err := time.Parse(time.RFC3339, m[3])
 	if err != nil {
-		return View{}, ErrMalformed
+		return View{}, errMalformed
 	}
 	return View{Title: messages.Lookup("inquiry"), Warnings: []lang.Text{messages.Lookup("warning.inquiry")},
 		Rows: []Row{v.row("subject", m[4]), v.row("expires", expires.In(exchange.Zone()).Format(time.DateTime)),

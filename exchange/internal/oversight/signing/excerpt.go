@@ -11,9 +11,9 @@ import (
 	"xinqiao/ledger/merkle"
 )
 
-// RootDomain separates signatures of a split statement. They cover the root of a tree that has a salted leaf for the
+// rootDomain separates signatures of a split statement. They cover the root of a tree that has a salted leaf for the
 // whole statement, and one for each holder's Excerpt.
-const RootDomain = "xinqiao/statement-root/v1"
+const rootDomain = "xinqiao/statement-root/v1"
 
 // The kinds of statement of which holders are notified.
 const (
@@ -90,7 +90,7 @@ func (s Statement) Payload(e gm.Engine) Payload {
 		return Payload{Domain: Domain, Body: s.Encode()}
 	}
 	root := merkle.Root(e, s.leaves(e))
-	return Payload{Domain: RootDomain, Body: root[:], Attachment: s.Encode()}
+	return Payload{Domain: rootDomain, Body: root[:], Attachment: s.Encode()}
 }
 
 func (s Statement) leaves(e gm.Engine) []gm.Digest {
@@ -151,7 +151,7 @@ func (p *Proof) Verify(e gm.Engine, x Excerpt, signers int) (keys []string, err 
 		return nil, forged
 	}
 	root := merkle.Root(e, p.Leaves)
-	payload := Payload{Domain: RootDomain, Body: root[:]}
+	payload := Payload{Domain: rootDomain, Body: root[:]}
 	for _, s := range p.Signatures {
 		if slices.Contains(keys, s.Key) || payload.verify(e, s.Key, s.Signature) != nil {
 			return nil, forged

@@ -36,7 +36,7 @@ func (v *Viewer) match(p Payload) (View, error) {
 		Authority: s.Authority}
 	people := s.Subject.RollSize()
 	if err != nil || people == 0 || !bytes.Equal(m.Statement(s.SignedBy, s.SignedAt), p.Body) {
-		return View{}, ErrMalformed
+		return View{}, errMalformed
 	}
 	name := func(label, kind string, code any) Row {
 		return Row{Label: messages.Lookup(label), Value: p.Names.text(kind, fmt.Sprint(code))}

@@ -20,7 +20,7 @@ func sampleMatch() matches.Match {
 func TestMatchIsShownInFull(t *testing.T) {
 	t.Parallel()
 	m := sampleMatch()
-	g := Glossary{Words: rule.Vocabulary{Depts: []policy.Term{{Code: "minzheng", EN: "Civil affairs"}}}}
+	g := Glossary{Vocabulary: rule.Vocabulary{Depts: []policy.Term{{Code: "minzheng", EN: "Civil affairs"}}}}
 	text := must(view(g.MatchPayload(m, "op-2", time.Now()), ""))
 	for _, want := range []string{"Match of a roll", "learns the number and name of everybody on the roll (500 in all)",
 		"〖Civil affairs〗 (minzheng)", "civil/deaths-match", "pension", "002014", "A-1", "op-1", "op-2", m.Roll,

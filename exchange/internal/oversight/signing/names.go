@@ -20,9 +20,9 @@ type Names map[string]lang.Text
 
 // A Glossary is what a node can name. Any part may be missing.
 type Glossary struct {
-	Words     rule.Vocabulary
-	Materials []policy.Term
-	Operator  func(exchange.Operator) string
+	Vocabulary rule.Vocabulary
+	Materials  []policy.Term
+	Operator   func(exchange.Operator) string
 }
 
 // Names returns the names of the codes that a bundle's payload mentions.
@@ -38,15 +38,15 @@ func (g Glossary) namesIn(body []byte, c Change) Names {
 	words := c.words()
 	mentions := func(code string) bool { return words[code] || bytes.Contains(body, []byte(code)) }
 	names := Names{}
-	for kind, terms := range map[string][]policy.Term{"dept": g.Words.Depts, "matter": g.Words.Matters,
-		"purpose": g.Words.Purposes, "role": g.Words.Roles, "material": g.Materials} {
+	for kind, terms := range map[string][]policy.Term{"dept": g.Vocabulary.Depts, "matter": g.Vocabulary.Matters,
+		"purpose": g.Vocabulary.Purposes, "role": g.Vocabulary.Roles, "material": g.Materials} {
 		for _, t := range terms {
 			if mentions(t.Code) {
 				names[kind+" "+t.Code] = lang.Text{ZH: t.ZH, EN: t.EN}
 			}
 		}
 	}
-	for _, item := range g.Words.Items {
+	for _, item := range g.Vocabulary.Items {
 		if mentions(string(item.Item)) {
 			names.addItem(item)
 		}

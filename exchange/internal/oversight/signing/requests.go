@@ -135,8 +135,8 @@ func (q *Requests) Decline(officer, id string) State {
 	return s.State
 }
 
-// ErrCommand reports a command that is malformed or whose signature does not match the request.
-var ErrCommand = errors.New("unknown verb, or the signature does not match the request")
+// errCommand reports a command that is malformed or whose signature does not match the request.
+var errCommand = errors.New("unknown verb, or the signature does not match the request")
 
 // Handle carries out the command of an authenticated officer. It returns an Inbox or a Receipt.
 func (q *Requests) Handle(ctx context.Context, by exchange.Administrator, c Command) (any, error) {
@@ -152,7 +152,7 @@ func (q *Requests) Handle(ctx context.Context, by exchange.Administrator, c Comm
 	case VerbDecline:
 		return Receipt{q.Decline(by.ID, c.ID)}, nil
 	}
-	return nil, ErrCommand
+	return nil, errCommand
 }
 
 // inbox returns the oldest request that awaits an officer, and a channel that is closed at the next change.
@@ -232,7 +232,7 @@ func (q *Requests) start(by exchange.Administrator, id string, sig []byte) (*Sta
 	key, err := rule.ReadAdminKey(by.Key)
 	if err != nil || len(sig) != gm.SignatureSize ||
 		!q.engine.Verify(key, gm.Preimage(s.Domain, s.Body), gm.Signature(sig)) {
-		return nil, s.State, ErrCommand
+		return nil, s.State, errCommand
 	}
 	q.set(s, Running)
 	return s, s.State, nil

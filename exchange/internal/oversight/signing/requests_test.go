@@ -56,7 +56,7 @@ func TestRequestLife(t *testing.T) {
 		replaced, id := q.Add("a", request), q.Add("a", request)
 		_ = sign(alice, alice, replaced, Unknown, 0)
 		_ = sign(bob, bob, id, Unknown, 0)
-		if err := sign(alice, bob, id, Waiting, 0); !errors.Is(err, ErrCommand) {
+		if err := sign(alice, bob, id, Waiting, 0); !errors.Is(err, errCommand) {
 			t.Errorf("another key's signature: %v", err)
 		}
 		result = &exchange.Error{Kind: exchange.Unavailable}

@@ -75,7 +75,7 @@ func (n narrator) files(kind rule.Kind, before, after map[string][]byte) (sectio
 		var was, is passage
 		if text, ok := after[name]; ok {
 			if is, err = n.file(kind, name, text); err != nil {
-				return nil, fmt.Errorf("%w: %w", ErrMalformed, err)
+				return nil, fmt.Errorf("%w: %w", errMalformed, err)
 			}
 		}
 		same := is != nil && bytes.Equal(before[name], after[name])

@@ -158,7 +158,7 @@ func TestEverySignedFieldIsInTheSentences(t *testing.T) {
 
 func namedRule() Payload {
 	p := bundleOf(rule.KindRules, nil, map[string][]byte{"a.yaml": []byte(sampleRule)}, newOfficer("a"))
-	p.Names = Glossary{Words: rule.Vocabulary{
+	p.Names = Glossary{Vocabulary: rule.Vocabulary{
 		Depts: []policy.Term{{Code: "zhujian", ZH: "住建局"}, {Code: "unrelated", ZH: "无关"}},
 		Roles: []policy.Term{{Code: "case_handler", ZH: "经办人"}},
 		Items: []exchange.CatalogueItem{{Item: "civil/item-c5tk6sck", Title: "低保名册", Table: &exchange.TableSpec{},
@@ -182,7 +182,7 @@ func TestRuleInSentences(t *testing.T) {
 	}
 	unknown := bundleOf(rule.KindRules, nil, map[string][]byte{"a.yaml": ruleWith("retain", "resell: yes\nretain")},
 		newOfficer("a"))
-	if _, err := view(unknown, ""); !errors.Is(err, ErrMalformed) {
+	if _, err := view(unknown, ""); !errors.Is(err, errMalformed) {
 		t.Errorf("a rule with a field that has no sentence: %v", err)
 	}
 }

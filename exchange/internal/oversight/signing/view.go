@@ -23,8 +23,8 @@ var messages = lang.Load(i18n)
 
 // Reasons for which a payload cannot be shown, and so must not be signed.
 var (
-	ErrDomain    = errors.New("the payload is of an unknown kind")
-	ErrMalformed = errors.New("the payload is malformed")
+	errDomain    = errors.New("the payload is of an unknown kind")
+	errMalformed = errors.New("the payload is malformed")
 	ErrMismatch  = errors.New("the attached files do not match the manifest")
 )
 
@@ -68,7 +68,7 @@ func (v *Viewer) View(p Payload, key string) (View, error) {
 	switch p.Domain {
 	case Domain:
 		return v.statement(p, p.Body)
-	case RootDomain:
+	case rootDomain:
 		return v.statement(p, p.Attachment)
 	case rule.DomainBundle:
 		return v.bundle(p, key)
@@ -79,13 +79,13 @@ func (v *Viewer) View(p Payload, key string) (View, error) {
 	case InquiryDomain:
 		return v.inquiry(p)
 	}
-	return View{}, ErrDomain
+	return View{}, errDomain
 }
 
 func (v *Viewer) statement(p Payload, body []byte) (View, error) {
 	var s Statement
 	if err := canon.Unmarshal(body, &s); err != nil {
-		return View{}, fmt.Errorf("%w: %w", ErrMalformed, err)
+		return View{}, fmt.Errorf("%w: %w", errMalformed, err)
 	}
 	if want := s.Payload(v.engine); want.Domain != p.Domain || !bytes.Equal(want.Body, p.Body) {
 		return View{}, ErrMismatch

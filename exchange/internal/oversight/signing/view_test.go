@@ -60,7 +60,7 @@ func TestStatementIsShownInFull(t *testing.T) {
 	hiddenField := append(slices.Clone(body), 0x05, 0x01)
 	hiddenField[0]++
 	for _, bad := range [][]byte{hiddenField, append(slices.Clone(body), 0), nil} {
-		if _, err := view(Payload{Domain: Domain, Body: bad}, ""); !errors.Is(err, ErrMalformed) {
+		if _, err := view(Payload{Domain: Domain, Body: bad}, ""); !errors.Is(err, errMalformed) {
 			t.Errorf("%x: %v", bad, err)
 		}
 	}
@@ -104,7 +104,7 @@ func TestRuleChangeMatchesManifest(t *testing.T) {
 	}
 	admins := map[string][]byte{rule.AdministratorsFile: []byte("[]")}
 	_, err := view(must(NewBundlePayload(versions(rule.KindAdministrators, admins, admins, me, 2))), me.Key)
-	if !errors.Is(err, ErrDomain) {
+	if !errors.Is(err, errDomain) {
 		t.Errorf("a change of administrators: %v", err)
 	}
 }

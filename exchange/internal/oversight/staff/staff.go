@@ -15,8 +15,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/normalize"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy/misuse"
@@ -72,7 +72,7 @@ type link struct {
 
 // A Directory is one department's staff. It is safe for concurrent use. A nil Directory knows no ties.
 type Directory struct {
-	party    *party.Party
+	member   *local.Member
 	declared func() Declared
 	key      gm.Digest
 	prefix   string // of this node's tags
@@ -83,8 +83,8 @@ type Directory struct {
 }
 
 // New loads the stored links. declared returns the current declarations.
-func New(p *party.Party, db *records.DB, declared func() Declared) (d *Directory, err error) {
-	d = &Directory{party: p, declared: declared,
+func New(p *local.Member, db *records.DB, declared func() Declared) (d *Directory, err error) {
+	d = &Directory{member: p, declared: declared,
 		table: records.NewTable[[]link](db, "stafflink", records.UntilExpired, records.Kept)}
 	if d.key, err = p.Keys.LocalTag("flags", []byte("roster tags")); err != nil {
 		return nil, err
@@ -104,14 +104,14 @@ var tagForm = regexp.MustCompile(`^[0-9a-f]{4}-[0-9a-f]{32}$`)
 func ValidTag(text string) bool { return tagForm.MatchString(text) }
 
 func (d *Directory) tag(subject string) string {
-	mac := gm.HMAC(d.party.Engine, d.key[:], []byte(subject))
+	mac := gm.HMAC(d.member.Engine, d.key[:], []byte(subject))
 	return fmt.Sprintf("%s%x", d.prefix, mac[:16])
 }
 
 // Tag returns the keyed tag of an identifier as a person would type it, and whether the identifier is valid.
 func (d *Directory) Tag(id string) (string, bool) {
-	id = normalize.SearchID(id, d.party.Population)
-	return d.tag(id), d.party.Population.Has(id)
+	id = normalize.SearchID(id, d.member.Population)
+	return d.tag(id), d.member.Population.Has(id)
 }
 
 // Tags is Tag for the lines of a file.
@@ -176,8 +176,8 @@ func find(links []link, administrator string, o exchange.Operator) int {
 // key. Its error names the declarations that can match nothing.
 func (d *Directory) Remember(ctx context.Context) error {
 	var member ledger.Member
-	if err := d.party.Ledger.Read(ctx, func(v *ledger.View) (err error) {
-		if f := v.Fact(ledger.FactMember, string(d.party.Self)); f.In(v.Now()) {
+	if err := d.member.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+		if f := v.Fact(ledger.FactMember, string(d.member.Self)); f.In(v.Now()) {
 			member, err = ledger.DecodeMember(f.Content)
 		}
 		return err
@@ -186,7 +186,7 @@ func (d *Directory) Remember(ctx context.Context) error {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	today := d.party.Clock().Truncate(24 * time.Hour)
+	today := d.member.Clock().Truncate(24 * time.Hour)
 	links := slices.DeleteFunc(slices.Clone(d.links), func(l link) bool { return l.Until < today.Unix() })
 	add := func(administrator string, o exchange.Operator) {
 		i := find(links, administrator, o)
@@ -199,7 +199,7 @@ func (d *Directory) Remember(ctx context.Context) error {
 	for _, a := range member.Administrators {
 		byKey[strings.ToLower(a.Key)], known[a.ID] = a.ID, true
 	}
-	for _, t := range d.party.Roster() {
+	for _, t := range d.member.Roster() {
 		if id := byKey[fmt.Sprintf("%x", t.Key)]; id != "" {
 			add(id, t.Operator)
 		}

@@ -33,7 +33,7 @@ func (s *Service) Blocked(ctx context.Context, subject, actor exchange.Subject, 
 		q.Register = r.key.Author
 		blocked, err := s.ask(ctx, r, q)
 		if err != nil {
-			s.party.Log.Warn("failed to check a register's blocks", "register", r.key.Key, "block_key", r.keyName(),
+			s.member.Log.Warn("failed to check a register's blocks", "register", r.key.Key, "block_key", r.keyName(),
 				"err", err)
 			failure = unanswered(r.key.Author, err)
 		} else if blocked {
@@ -48,7 +48,7 @@ func (s *Service) Unanswered(ctx context.Context) (map[exchange.Dept]string, err
 	registers, err := s.knownRegisters(ctx)
 	keys := map[exchange.Dept]string{}
 	for _, r := range registers {
-		if len(r.keepers) > 0 && !slices.Contains(r.keepers, s.party.Self) {
+		if len(r.keepers) > 0 && !slices.Contains(r.keepers, s.member.Self) {
 			continue
 		}
 		if _, err := s.factsOf(ctx, r); err == nil {

@@ -11,8 +11,8 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/normalize"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
@@ -38,9 +38,9 @@ type lifting struct {
 
 // facts reads one register's blocks with its keys.
 type facts struct {
-	party    *party.Party
+	member   *local.Member
 	register exchange.Dept
-	keys     party.Keys
+	keys     local.Keys
 }
 
 // keyName identifies the master key, so that another keyring fails instead of finding no block.
@@ -52,7 +52,7 @@ func (f facts) pair(subject, actor exchange.Subject) string {
 }
 
 func (f facts) identifier(s exchange.Subject) string {
-	return normalize.Subject(s, f.party.Population).Key()
+	return normalize.Subject(s, f.member.Population).Key()
 }
 
 func linkName(list string, n int) string { return fmt.Sprintf("link\x00%d\x00%s", n, list) }
@@ -66,15 +66,15 @@ func (f facts) find(ctx context.Context, name string) (string, *ledger.Fact, err
 		return "", nil, err
 	}
 	key := hex.EncodeToString(tag[:len(ledger.ID{})])
-	fact, err := f.party.Fact(ctx, ledger.FactBlock, key)
-	return key, fact, party.LedgerError(op, err)
+	fact, err := f.member.Fact(ctx, ledger.FactBlock, key)
+	return key, fact, local.LedgerError(op, err)
 }
 
 // block returns the fact of one of the register's blocks, or nil.
 func (f facts) block(ctx context.Context, id string) (*ledger.Fact, error) {
-	fact, err := f.party.Fact(ctx, ledger.FactBlock, id)
+	fact, err := f.member.Fact(ctx, ledger.FactBlock, id)
 	if fact == nil || fact.Author != f.register || fact.Commitment == (gm.Digest{}) || isLink(fact) {
-		return nil, party.LedgerError(op, err)
+		return nil, local.LedgerError(op, err)
 	}
 	return fact, err
 }
@@ -179,7 +179,7 @@ func (f facts) set(ctx context.Context, changes ...ledger.FactChange) error {
 	var entries []ledger.Entry
 	for _, c := range changes {
 		c.Action = ledger.Set
-		entries = append(entries, f.party.FactEntry(c))
+		entries = append(entries, f.member.FactEntry(c))
 	}
-	return f.party.Append(ctx, op, entries...)
+	return f.member.Append(ctx, op, entries...)
 }

@@ -6,7 +6,7 @@ import (
 	"xinqiao/crypto/canon/golden"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/policy/authority"
 )
 
@@ -22,11 +22,11 @@ func TestFormat(t *testing.T) {
 
 	// Under another name, a recorded block would not be found.
 	long := "99010119900307001" + string(exchange.CitizenCheck("99010119900307001"))
-	pair := facts{party: &party.Party{}}.pair(short, passport)
+	pair := facts{member: &local.Member{}}.pair(short, passport)
 	for _, name := range [][2]string{
 		{linkName(pair, 12), "link\x0012\x00pair\x00" + long + "\x00passport:FRA:X1234567"},
 		{linkName(allBlocks, 0), "link\x000\x00all"},
-		{facts{party: &party.Party{}}.subject(short), "subject\x00" + long},
+		{facts{member: &local.Member{}}.subject(short), "subject\x00" + long},
 		{linkedList("id"), "linked\x00id"},
 		{liftingName("id"), "lifting\x00id"},
 		{purpose, "block"},

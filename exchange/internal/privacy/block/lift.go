@@ -16,12 +16,12 @@ func (s *Service) LiftingToSign(ctx context.Context, id string, l exchange.Lifti
 // Lift ends a block on two serving officers' signatures. Other blocks of the same people stay in force. Lifting a
 // block again changes nothing.
 func (s *Service) Lift(ctx context.Context, id string, l exchange.Lifting) (exchange.Block, error) {
-	defer s.party.DB.Lock(writeLock)()
+	defer s.member.DB.Lock(writeLock)()
 	f, message, err := s.prepareLifting(ctx, id, l)
 	if err != nil {
 		return exchange.Block{}, err
 	}
-	officers, err := s.party.TwoSigners(ctx, op, message, l.Signatures)
+	officers, err := s.member.TwoSigners(ctx, op, message, l.Signatures)
 	if err != nil {
 		return exchange.Block{}, err
 	}
@@ -49,7 +49,7 @@ func (s *Service) prepareLifting(ctx context.Context, id string, l exchange.Lift
 	}
 	for _, f := range kept {
 		if block, err := f.block(ctx, id); block != nil || err != nil {
-			return f, gm.Preimage(exchange.DomainLifting, l.Statement(s.party.Ledger.Origin(), s.party.Self, id)), err
+			return f, gm.Preimage(exchange.DomainLifting, l.Statement(s.member.Ledger.Origin(), s.member.Self, id)), err
 		}
 	}
 	return facts{}, nil, noBlock()

@@ -9,9 +9,9 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/memo"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
@@ -54,7 +54,7 @@ func IsAsked(v *ledger.View, base *policy.Baseline, dept exchange.Dept) bool {
 
 // registers catches up with the leader, and lists the registers whose blocks count.
 func (s *Service) registers(ctx context.Context) ([]register, error) {
-	if err := s.party.Sync(ctx); err != nil {
+	if err := s.member.Sync(ctx); err != nil {
 		return nil, err
 	}
 	return s.knownRegisters(ctx)
@@ -63,13 +63,13 @@ func (s *Service) registers(ctx context.Context) ([]register, error) {
 // knownRegisters is registers without catching up.
 func (s *Service) knownRegisters(ctx context.Context) ([]register, error) {
 	var claimed, proven []register
-	err := s.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		words, err := s.party.Reader.Words(v)
-		claimed = claimedRegisters(v, words.Baseline)
+	err := s.member.Ledger.Read(ctx, func(v *ledger.View) error {
+		vocabulary, err := s.member.Reader.Vocabulary(v)
+		claimed = claimedRegisters(v, vocabulary.Baseline)
 		return err
 	})
 	if err != nil {
-		return nil, party.LedgerError(op, err)
+		return nil, local.LedgerError(op, err)
 	}
 	for _, r := range claimed {
 		was, err := memo.Get(&s.proven, r.key.Version, func() (bool, int, error) {
@@ -101,7 +101,7 @@ func (s *Service) wasRegister(key *ledger.Fact) (bool, error) {
 		if version == 0 || version >= key.Version {
 			return false, nil
 		}
-		leaf, entry, err := s.party.EntryAt(version - 1)
+		leaf, entry, err := s.member.EntryAt(version - 1)
 		if errors.Is(err, ledger.ErrArchived) { // facts are never pruned
 			return false, nil
 		}
@@ -110,28 +110,28 @@ func (s *Service) wasRegister(key *ledger.Fact) (bool, error) {
 		}
 		leaves = append(leaves, ledger.Recorded{Index: version - 1, Leaf: leaf, Entry: entry})
 	}
-	then := ledger.ViewOf(s.party.Engine, key.Time, leaves).WithParts(s.party.Ledger.PartSource())
-	words, err := grounds.NewReader(s.party.Engine, s.party.Ledger.Origin(), s.party.Log).Words(then)
-	return err == nil && isRegister(then, words.Baseline, key.Author), nil
+	then := ledger.ViewOf(s.member.Engine, key.Time, leaves).WithParts(s.member.Ledger.PartSource())
+	vocabulary, err := decision.NewReader(s.member.Engine, s.member.Ledger.Origin(), s.member.Log).Vocabulary(then)
+	return err == nil && isRegister(then, vocabulary.Baseline, key.Author), nil
 }
 
 // enrol returns this department's facts if it is a register now. The first time, it tells the members to ask it.
 func (s *Service) enrol(ctx context.Context, registers []register) (facts, error) {
-	own := facts{party: s.party, register: s.party.Self, keys: s.party.Keys}
+	own := facts{member: s.member, register: s.member.Self, keys: s.member.Keys}
 	name, err := own.keyName()
 	if err != nil {
 		return own, err
 	}
 	change := ledger.FactChange{Type: ledger.FactBlockKey, Key: string(own.register), Commitment: name}
-	err = s.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		words, err := s.party.Reader.Words(v)
+	err = s.member.Ledger.Read(ctx, func(v *ledger.View) error {
+		vocabulary, err := s.member.Reader.Vocabulary(v)
 		switch {
 		case err != nil:
 			return err
-		case !isRegister(v, words.Baseline, own.register):
+		case !isRegister(v, vocabulary.Baseline, own.register):
 			return refused("this department holds no item that the baseline lists under relationships",
 				"send the ruling to the department that registers the relationship")
-		case slices.Contains(words.Baseline.LostBlockKeys, hex.EncodeToString(name[:])):
+		case slices.Contains(vocabulary.Baseline.LostBlockKeys, hex.EncodeToString(name[:])):
 			return refused("the baseline lists this department's key under lost_block_keys",
 				"ask the sharing authority to remove it")
 		}
@@ -144,7 +144,7 @@ func (s *Service) enrol(ctx context.Context, registers []register) (facts, error
 		return nil
 	})
 	if err != nil {
-		return own, party.LedgerError(op, err)
+		return own, local.LedgerError(op, err)
 	}
 	for _, r := range registers {
 		if r.key.Author == own.register {
@@ -158,11 +158,11 @@ var errNoKeys = errors.New("this node does not have the register's keyring")
 
 // factsOf returns the facts of a register for which this node answers.
 func (s *Service) factsOf(ctx context.Context, r register) (f facts, err error) {
-	f = facts{party: s.party, register: r.key.Author, keys: s.party.Keys}
-	if !slices.Contains(r.keepers, s.party.Self) {
+	f = facts{member: s.member, register: r.key.Author, keys: s.member.Keys}
+	if !slices.Contains(r.keepers, s.member.Self) {
 		return f, unanswered(f.register, errNoKeys)
 	}
-	if f.register != s.party.Self {
+	if f.register != s.member.Self {
 		f.keys, err = s.cfg.Predecessor(ctx, f.register)
 		if f.keys == nil || err != nil {
 			return f, unanswered(f.register, cmp.Or(err, errNoKeys))

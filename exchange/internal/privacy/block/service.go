@@ -8,8 +8,8 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/memo"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -27,7 +27,7 @@ type Config struct {
 	// Audit records an audited read.
 	Audit func(ctx context.Context, v exchange.Viewing, subject string) error
 	// Predecessor returns a withdrawn department's keys, or nil if this node does not have them.
-	Predecessor func(context.Context, exchange.Dept) (party.Keys, error)
+	Predecessor func(context.Context, exchange.Dept) (local.Keys, error)
 }
 
 // people are the identifiers of a block in force. They are kept only to be listed.
@@ -38,7 +38,7 @@ type people struct {
 
 // A Service keeps this department's blocks, and checks everybody's. It is safe for concurrent use.
 type Service struct {
-	party  *party.Party
+	member *local.Member
 	cfg    Config
 	people records.Table[people]    // by block
 	proven memo.Table[uint64, bool] // wasRegister, by the fact's version
@@ -46,15 +46,15 @@ type Service struct {
 }
 
 // New returns a Service and declares its table.
-func New(p *party.Party, cfg Config) *Service {
-	return &Service{party: p, cfg: cfg, linked: map[exchange.Dept]int{},
+func New(p *local.Member, cfg Config) *Service {
+	return &Service{member: p, cfg: cfg, linked: map[exchange.Dept]int{},
 		people: records.NewTable[people](p.DB, "block", records.UntilDone, records.Kept)}
 }
 
 // Add records a block, once for each of a system's idempotency keys.
 func (s *Service) Add(ctx context.Context, system, key string, form exchange.BlockForm) (exchange.Block, error) {
 	var none exchange.Block
-	defer s.party.DB.Lock(writeLock)()
+	defer s.member.DB.Lock(writeLock)()
 	registers, err := s.registers(ctx)
 	if err != nil {
 		return none, err
@@ -119,7 +119,7 @@ func (s *Service) record(ctx context.Context, own facts, id string, form exchang
 			lists = append(lists, own.pair(subject, actor))
 		}
 	}
-	attempt := party.Nonce()
+	attempt := local.Nonce()
 	if err := own.link(ctx, id, attempt, lists); err != nil {
 		return err
 	}
@@ -130,13 +130,13 @@ func (s *Service) record(ctx context.Context, own facts, id string, form exchang
 }
 
 func (s *Service) checkForm(ctx context.Context, f exchange.BlockForm) error {
-	law, err := s.party.Law(ctx)
+	law, err := s.member.Law(ctx)
 	if err != nil {
 		return err
 	}
 	isMinor := func(who exchange.Subject) bool {
 		_, dated := who.Born()
-		return dated && policy.AgeOf(law, who, s.party.Clock()) != policy.Adult
+		return dated && policy.AgeOf(law, who, s.member.Clock()) != policy.Adult
 	}
 	isActor := func(subject exchange.Subject) bool { return slices.ContainsFunc(f.Actor, subject.Same) }
 	switch {
@@ -148,7 +148,7 @@ func (s *Service) checkForm(ctx context.Context, f exchange.BlockForm) error {
 		return invalid("/actor", "the actor is a minor and the subject is not: the two may be swapped")
 	}
 	return cmp.Or(s.checkPerson("/subject", f.Subject), s.checkPerson("/actor", f.Actor), checkDocument(f.Document),
-		s.party.RequireOfficer(ctx, op, f.Officer))
+		s.member.RequireOfficer(ctx, op, f.Officer))
 }
 
 func (s *Service) checkPerson(pointer string, identifiers []exchange.Subject) error {
@@ -156,7 +156,7 @@ func (s *Service) checkPerson(pointer string, identifiers []exchange.Subject) er
 		return invalid(pointer, fmt.Sprintf("want 1 to %d identifiers", exchange.MaxBlockIdentifiers))
 	}
 	for i, id := range identifiers {
-		if err := s.party.CheckSubject(id); err != nil {
+		if err := s.member.CheckSubject(id); err != nil {
 			err.Pointer = fmt.Sprintf("%s/%d/id", pointer, i)
 			return err
 		}

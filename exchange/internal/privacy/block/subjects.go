@@ -33,7 +33,7 @@ func (f facts) linkSubject(ctx context.Context, block *ledger.Fact, identifiers 
 	if _, lifted, err := f.find(ctx, liftingName(block.Key)); lifted != nil || err != nil {
 		return err
 	}
-	if len(identifiers) == 0 || f.register != f.party.Self {
+	if len(identifiers) == 0 || f.register != f.member.Self {
 		return errNoSubject
 	}
 	return f.link(ctx, block.Key, block.Commitment, f.subjectLists(block.Key, identifiers))
@@ -42,7 +42,7 @@ func (f facts) linkSubject(ctx context.Context, block *ledger.Fact, identifiers 
 // linkSubjects applies linkSubject to a register's blocks. It returns errNoSubject while one of them has lost its
 // people, because any subject could then be that block's.
 func (s *Service) linkSubjects(ctx context.Context, f facts) error {
-	defer s.party.DB.Lock(writeLock)()
+	defer s.member.DB.Lock(writeLock)()
 	var unknown error
 	err := f.each(ctx, allBlocks, s.linked[f.register], func(n int, block *ledger.Fact) (bool, error) {
 		named, _, err := s.people.Get([]byte(block.Key))

@@ -10,8 +10,8 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -43,7 +43,7 @@ type registered struct {
 // provider if this is the first consent for it.
 func (m *Manager) Register(ctx context.Context, system, key string, f exchange.ConsentForm) (exchange.AuthorityInfo, error) {
 	if f.Signature != nil { // one consent, under whatever keys it is registered
-		defer m.party.DB.Lock(ownLock(f.Signature.Nonce))()
+		defer m.member.DB.Lock(ownLock(f.Signature.Nonce))()
 		id, _, err := m.ownID(*f.Signature)
 		if err == nil {
 			err = m.notTakenBack(id.String())
@@ -60,12 +60,12 @@ func (m *Manager) Register(ctx context.Context, system, key string, f exchange.C
 // registered under it, and opens c; create makes the record.
 func (m *Manager) register(ctx context.Context, op, key string, form any, c exchange.Covered,
 	create func(ledger.ID) (registered, error)) (exchange.AuthorityInfo, error) {
-	name, err := m.party.Keys.LocalTag("idempotency", []byte(key))
+	name, err := m.member.Keys.LocalTag("idempotency", []byte(key))
 	if err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
-	defer m.party.DB.Lock(string(name[:]))()
-	digest, err := m.party.Keys.LocalTag("form", canon.MustMarshal(form))
+	defer m.member.DB.Lock(string(name[:]))()
+	digest, err := m.member.Keys.LocalTag("form", canon.MustMarshal(form))
 	if err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
@@ -107,7 +107,7 @@ func (m *Manager) register(ctx context.Context, op, key string, form any, c exch
 			}
 		}
 		id := ledger.NewID()
-		if err := m.party.CheckRequested(ctx, c.Subject); err != nil {
+		if err := m.member.CheckRequested(ctx, c.Subject); err != nil {
 			err.Pointer = "/subject/id"
 			return exchange.AuthorityInfo{}, err
 		}
@@ -125,7 +125,7 @@ func (m *Manager) register(ctx context.Context, op, key string, form any, c exch
 			return exchange.AuthorityInfo{}, err
 		}
 	}
-	m.party.Crash("register-before-append")
+	m.member.Crash("register-before-append")
 	if err := m.syncIfRegistered(ctx, op, r.Key); err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
@@ -138,11 +138,11 @@ func (m *Manager) register(ctx context.Context, op, key string, form any, c exch
 // syncIfRegistered catches up before a repeated registration. That appends nothing, so it would not notice that the
 // holder has just withdrawn the legal basis.
 func (m *Manager) syncIfRegistered(ctx context.Context, op, id string) error {
-	f, err := m.party.Fact(ctx, ledger.FactAuthority, id)
+	f, err := m.member.Fact(ctx, ledger.FactAuthority, id)
 	if err != nil || f == nil || !f.Active {
-		return party.LedgerError(op, err)
+		return local.LedgerError(op, err)
 	}
-	return m.party.Sync(ctx)
+	return m.member.Sync(ctx)
 }
 
 // saveRegistered stores a new registration under its idempotency key, in one transaction with its record and its case.
@@ -155,7 +155,7 @@ func (m *Manager) saveRegistered(ctx context.Context, key []byte, c exchange.Cov
 	if err != nil {
 		return err
 	}
-	defer m.party.DB.Lock(string(names[0]))()
+	defer m.member.DB.Lock(string(names[0]))()
 	_, changes, err := m.caseOf(ctx, names[0], c.Case, c.Provider)
 	if err != nil {
 		return err
@@ -197,17 +197,17 @@ func (m *Manager) appendRegistered(ctx context.Context, op string, c exchange.Co
 
 // knowsProvider keeps a consent towards nobody off the ledger.
 func (m *Manager) knowsProvider(ctx context.Context, dept exchange.Dept) error {
-	return m.party.Recheck(ctx, func() error { return m.checkProvider(ctx, dept) })
+	return m.member.Recheck(ctx, func() error { return m.checkProvider(ctx, dept) })
 }
 
 func (m *Manager) checkProvider(ctx context.Context, dept exchange.Dept) error {
 	known := false
-	err := m.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	err := m.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		known = v.Fact(ledger.FactMember, string(dept)).In(v.Now())
-		return m.party.RequireBootstrapped("broker.Register", v)
+		return m.member.RequireBootstrapped("broker.Register", v)
 	})
 	if err != nil {
-		return party.LedgerError("broker.Register", err)
+		return local.LedgerError("broker.Register", err)
 	}
 	if !known {
 		return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownDept, Pointer: "/provider", Op: "broker.Register",
@@ -231,7 +231,7 @@ func dutyKey(system, key string) string { return "duty\x00" + system + "\x00" + 
 func (m *Manager) newBulkDuty(
 	ctx context.Context, system string, id ledger.ID, f exchange.DutyForm,
 ) (registered, error) {
-	if wait := m.cfg.Denials.DutyWait(system, f.Provider, m.party.Clock()); wait > 0 {
+	if wait := m.cfg.Denials.DutyWait(system, f.Provider, m.member.Clock()); wait > 0 {
 		return registered{}, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeDenials, Op: opRegisterDuty,
 			Msg:        string(f.Provider) + " has denied too many requests of this system; no duty was registered",
 			RetryAfter: wait}
@@ -242,15 +242,8 @@ func (m *Manager) newBulkDuty(
 	return m.newDuty(ctx, id, f)
 }
 
-// RegisterCaseDuty is RegisterDuty for a step of a case, which has the room of counter work.
-func (m *Manager) RegisterCaseDuty(ctx context.Context, system, key string,
-	f exchange.DutyForm) (exchange.AuthorityInfo, error) {
-	return m.register(ctx, opRegisterDuty, dutyKey(system, key), caseDuty(f), f.Covered,
-		func(id ledger.ID) (registered, error) { return m.newDuty(ctx, id, f) })
-}
-
-// RegisterPlannedDuty is RegisterCaseDuty under the id that the case has planned, unless that is taken. So the lead of a
-// joint case can find the duty on the ledger.
+// RegisterPlannedDuty is RegisterDuty for a step of a case, which has the room of counter work. It uses the id that the
+// case has planned, unless that is taken. So the lead of a joint case can find the duty on the ledger.
 func (m *Manager) RegisterPlannedDuty(ctx context.Context, system string, planned ledger.ID,
 	f exchange.DutyForm) (exchange.AuthorityInfo, error) {
 	key := "duty\x00" + system + "\x00case\x00" + planned.String()
@@ -268,14 +261,14 @@ func (m *Manager) RegisterPlannedDuty(ctx context.Context, system string, planne
 }
 
 func (m *Manager) newDuty(ctx context.Context, id ledger.ID, f exchange.DutyForm) (registered, error) {
-	law, err := m.party.Law(ctx)
+	law, err := m.member.Law(ctx)
 	if err != nil {
 		return registered{}, err
 	}
 	if f.Lasts > 0 {
-		f.NotAfter = m.party.Clock().Add(f.Lasts)
+		f.NotAfter = m.member.Clock().Add(f.Lasts)
 	}
-	record, err := authority.FromDuty(id, m.party.Self, f, law, m.party.Clock())
+	record, err := authority.FromDuty(id, m.member.Self, f, law, m.member.Clock())
 	if err != nil {
 		return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: opRegisterDuty,
 			Msg: err.Error(), Hint: "see the API description for the fields of a statutory duty", Err: err}
@@ -317,7 +310,7 @@ func (m *Manager) RegisterDeceased(ctx context.Context, system, key string, f ex
 func (m *Manager) CheckDeceased(ctx context.Context, system string, id ledger.ID,
 	f exchange.DeceasedForm) (none authority.Record, _ error) {
 	const op = "broker.RegisterDeceased"
-	if err := m.party.CheckSubject(f.Relative.Subject); err != nil {
+	if err := m.member.CheckSubject(f.Relative.Subject); err != nil {
 		err.Pointer = "/relative/subject/id"
 		return none, err
 	}
@@ -327,11 +320,11 @@ func (m *Manager) CheckDeceased(ctx context.Context, system string, id ledger.ID
 	if err := m.witnessed(ctx, op, f.Officers); err != nil {
 		return none, err
 	}
-	law, err := m.party.Law(ctx)
+	law, err := m.member.Law(ctx)
 	if err != nil {
 		return none, err
 	}
-	record, err := authority.FromDeceased(id, m.party.Self, f, law, m.party.Clock())
+	record, err := authority.FromDeceased(id, m.member.Self, f, law, m.member.Clock())
 	if err != nil {
 		return none, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Msg: err.Error(),
 			Hint: "see the API description for the fields of a near relative's request", Err: err}
@@ -347,7 +340,7 @@ func (m *Manager) newConsent(ctx context.Context, system string, id ledger.ID, f
 		if d == nil {
 			continue
 		}
-		if err := m.party.CheckSubject(d.Subject); err != nil {
+		if err := m.member.CheckSubject(d.Subject); err != nil {
 			err.Pointer = at + "/subject/id"
 			return registered{}, err
 		}
@@ -355,7 +348,7 @@ func (m *Manager) newConsent(ctx context.Context, system string, id ledger.ID, f
 	if err := m.mayAsk(ctx, system, f.Covered); err != nil {
 		return registered{}, err
 	}
-	law, err := m.party.Law(ctx)
+	law, err := m.member.Law(ctx)
 	if err != nil {
 		return registered{}, err
 	}
@@ -368,7 +361,7 @@ func (m *Manager) newConsent(ctx context.Context, system string, id ledger.ID, f
 		if id, _, err = m.ownID(*f.Signature); err != nil {
 			return registered{}, err
 		}
-		if fact, err := m.party.Fact(ctx, ledger.FactAuthority, id.String()); fact != nil || err != nil {
+		if fact, err := m.member.Fact(ctx, ledger.FactAuthority, id.String()); fact != nil || err != nil {
 			return registered{Key: id.String()}, errors.Join(err, m.sameOwn(id, f, law))
 		}
 	}
@@ -383,7 +376,7 @@ func (m *Manager) newConsent(ctx context.Context, system string, id ledger.ID, f
 	if err := m.confirmDeputies(ctx, &f); err != nil {
 		return registered{}, err
 	}
-	record, err := authority.FromConsent(id, m.party.Self, f, law, m.party.Clock())
+	record, err := authority.FromConsent(id, m.member.Self, f, law, m.member.Clock())
 	if err != nil {
 		return registered{}, unacceptableConsent(f, err)
 	}
@@ -404,7 +397,7 @@ func (m *Manager) prepareRecord(id ledger.ID, record authority.Record) (register
 	if err != nil {
 		return registered{}, err
 	}
-	rec := authorityRecord{Opening: authority.Opening{Record: raw, Salt: party.Nonce()}}
+	rec := authorityRecord{Opening: authority.Opening{Record: raw, Salt: local.Nonce()}}
 	if record.Collection.Own != nil || record.Order != nil {
 		rec.Salt, err = m.ownSalt(id, raw)
 	} else if record.Sheet != nil {
@@ -413,7 +406,7 @@ func (m *Manager) prepareRecord(id ledger.ID, record authority.Record) (register
 	if err != nil {
 		return registered{}, err
 	}
-	commitment, err := record.Commitment(m.party.Engine, rec.Salt[:])
+	commitment, err := record.Commitment(m.member.Engine, rec.Salt[:])
 	if err != nil {
 		return registered{}, err
 	}
@@ -425,10 +418,10 @@ func (m *Manager) prepareRecord(id ledger.ID, record authority.Record) (register
 		if record.Basis == exchange.BasisConsent {
 			return m.keepGiven(id, record, append(with, stored)...)
 		}
-		return m.party.DB.Commit(append(with, stored)...)
+		return m.member.DB.Commit(append(with, stored)...)
 	}
-	entry := m.party.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: id.String(), Action: ledger.Set,
-		Provider: record.Provider, Grantee: m.party.Self, NotBefore: record.NotBefore, NotAfter: record.NotAfter,
+	entry := m.member.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: id.String(), Action: ledger.Set,
+		Provider: record.Provider, Grantee: m.member.Self, NotBefore: record.NotBefore, NotAfter: record.NotAfter,
 		MaxReads: record.Use.MaxReads, Commitment: commitment})
 	if err := m.hideScan(&entry, record); err != nil {
 		return registered{}, err
@@ -440,11 +433,11 @@ func (m *Manager) prepareRecord(id ledger.ID, record authority.Record) (register
 // AttachAuthority opens the authority record to the holder. One that this node
 // does not hold, or holds for another unit than the one that asks, is named all the same: the
 // holder denies, and that is recorded.
-func (m *Manager) AttachAuthority(ctx context.Context, r *grounds.Request, q exchange.Question) error {
+func (m *Manager) AttachAuthority(ctx context.Context, r *decision.Request, q exchange.Question) error {
 	if q.Authority == "" {
 		return nil
 	}
-	r.Authority = &grounds.AuthorityProof{Key: q.Authority}
+	r.Authority = &decision.AuthorityProof{Key: q.Authority}
 	if q.Unit != "" {
 		if err := m.CheckUnit(q.Authority, q.Unit); exchange.Is(err, exchange.NotFound) {
 			return nil
@@ -486,31 +479,31 @@ func (m *Manager) ledgerStatus(ctx context.Context, id string) (exchange.Authori
 		return info, err
 	}
 	info.Basis = string(own.Basis)
-	err = m.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	err = m.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		if f = v.Fact(ledger.FactAuthority, id); f == nil {
 			return nil
 		}
 		if e := v.Fact(ledger.FactEmergency, id); e != nil && e.Provider == f.Provider && e.Grantee == f.Grantee {
 			info.Basis = string(exchange.BasisEmergency)
 		}
-		state := grounds.Standing(v, f).At(v.Now())
-		info.Confirmation = grounds.Heard(v, id)
+		state := decision.AuthorityStatus(v, f).At(v.Now())
+		info.Confirmation = decision.Confirmation(v, id)
 		if state == policy.StateActive && info.Confirmation == "" && known && m.awaits(v, own) {
 			state = policy.StatePending
 		}
 		info.State, info.Provider, info.Grantee = string(state), f.Provider, f.Grantee
-		info.NotBefore, info.NotAfter = party.FromMillis(f.NotBefore*1000), party.FromMillis(f.NotAfter*1000)
+		info.NotBefore, info.NotAfter = local.FromMillis(f.NotBefore*1000), local.FromMillis(f.NotAfter*1000)
 		info.MaxReads, info.Reads = f.MaxReads, f.Reads
 		return nil
 	})
 	if err != nil {
-		return exchange.AuthorityInfo{}, party.LedgerError("broker.Authority", err)
+		return exchange.AuthorityInfo{}, local.LedgerError("broker.Authority", err)
 	}
-	if f == nil || f.Provider != m.party.Self && f.Grantee != m.party.Self {
+	if f == nil || f.Provider != m.member.Self && f.Grantee != m.member.Self {
 		return exchange.AuthorityInfo{}, missing
 	}
-	hash, err := m.party.Ledger.LeafHash(f.Version - 1)
-	info.Receipt = ledger.PublicReceipt(m.party.Ledger.Origin(), f.Author, f.Entry, f.Version-1, hash, f.Time)
+	hash, err := m.member.Ledger.LeafHash(f.Version - 1)
+	info.Receipt = ledger.PublicReceipt(m.member.Ledger.Origin(), f.Author, f.Entry, f.Version-1, hash, f.Time)
 	return info, err
 }
 
@@ -555,7 +548,7 @@ func (m *Manager) endOn(ctx context.Context, id string, from exchange.Heard, w w
 // end is Withdraw, on whatever word first accepts.
 func (m *Manager) end(ctx context.Context, id string, w withdrawal, first func(exchange.AuthorityInfo) error) (
 	exchange.AuthorityInfo, error) {
-	defer m.party.DB.Lock("withdraw\x00" + id)()
+	defer m.member.DB.Lock("withdraw\x00" + id)()
 	info, err := m.ledgerStatus(ctx, id)
 	if err != nil || ended(info) && w.Released {
 		return info, err
@@ -569,17 +562,17 @@ func (m *Manager) end(ctx context.Context, id string, w withdrawal, first func(e
 	if err := m.endReplacement(ctx, id, w); err != nil {
 		return info, err
 	}
-	entry := m.party.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: id, Action: ledger.Withdraw,
+	entry := m.member.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: id, Action: ledger.Withdraw,
 		Provider: info.Provider, Grantee: info.Grantee})
 	w.Entry = entry.ID
 	if err := m.withdrawals.Put(withdrawalKey(id), w); err != nil {
 		return info, err
 	}
-	placed, err := m.party.Ledger.Append(ctx, entry)
+	placed, err := m.member.Ledger.Append(ctx, entry)
 	if err != nil {
-		return info, party.LedgerError("broker.Withdraw", err)
+		return info, local.LedgerError("broker.Withdraw", err)
 	}
-	m.party.Log.Info("authority withdrawn", "system", w.System, "authority", id, "index", placed.Index,
+	m.member.Log.Info("authority withdrawn", "system", w.System, "authority", id, "index", placed.Index,
 		"result", placed.Result.String())
 	// An entry that came second is refused too, and then the state says so.
 	if info, err = m.ledgerStatus(ctx, id); err == nil && !ended(info) {
@@ -602,7 +595,7 @@ func (m *Manager) Witnesses(ctx context.Context, op string, officers []exchange.
 	var seen []authority.Ticket
 	for i, o := range officers {
 		pointer := fmt.Sprintf("/officers/%d", i)
-		t, err := m.party.ActiveTicket(ctx, op, pointer, o, false)
+		t, err := m.member.ActiveTicket(ctx, op, pointer, o, false)
 		if err != nil {
 			return nil, err
 		}

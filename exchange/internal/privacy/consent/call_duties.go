@@ -60,7 +60,7 @@ func (d *CallDuties) Register(
 func (d *CallDuties) takeUsable(ctx context.Context, call string) string {
 	for id := d.take(call); id != ""; id = d.take(call) {
 		duty, err := d.manager.Status(ctx, id)
-		lasts := duty.NotAfter.Sub(d.manager.party.Clock())
+		lasts := duty.NotAfter.Sub(d.manager.member.Clock())
 		if err == nil && duty.State == string(policy.StateActive) && duty.Reads == 0 && lasts >= spareLastsAtLeast {
 			return id
 		}

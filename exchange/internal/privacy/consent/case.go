@@ -6,8 +6,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
@@ -33,11 +33,11 @@ type caseRecord struct {
 // before the feature cases has one record for all its subjects.
 func (m *Manager) caseNames(c exchange.Case, holder exchange.Dept, s exchange.Subject) ([][]byte, error) {
 	name := string(c) + "\x00" + string(holder)
-	shared, err := m.party.Keys.LocalTag("case", []byte(name))
+	shared, err := m.member.Keys.LocalTag("case", []byte(name))
 	if err != nil {
 		return nil, err
 	}
-	own, err := m.party.Keys.LocalTag("case", []byte(name+"\x00"+party.SubjectKey(s)))
+	own, err := m.member.Keys.LocalTag("case", []byte(name+"\x00"+local.SubjectKey(s)))
 	return [][]byte{own[:], shared[:]}, err
 }
 
@@ -58,9 +58,10 @@ func (m *Manager) caseOf(ctx context.Context, name []byte, c exchange.Case,
 		return rec, nil, err
 	}
 	id := ledger.NewID()
-	rec = caseRecord{Key: id.String(), Salt: party.Nonce()}
-	rec.Entry, err = m.party.EncodedFactEntry(ledger.FactChange{Type: ledger.FactCase, Key: rec.Key, Action: ledger.Set,
-		Provider: holder, Grantee: m.party.Self, Commitment: grounds.CaseCommitment(m.party.Engine, rec.Salt, c, holder)})
+	rec = caseRecord{Key: id.String(), Salt: local.Nonce()}
+	rec.Entry, err = m.member.EncodedFactEntry(ledger.FactChange{Type: ledger.FactCase, Key: rec.Key,
+		Action:   ledger.Set,
+		Provider: holder, Grantee: m.member.Self, Commitment: decision.CaseCommitment(m.member.Engine, rec.Salt, c, holder)})
 	if err != nil {
 		return rec, nil, err
 	}
@@ -75,28 +76,28 @@ func (m *Manager) appendInCase(ctx context.Context, op string, c exchange.Case, 
 	if err != nil {
 		return err
 	}
-	unlock := sync.OnceFunc(m.party.DB.Lock(string(names[0])))
+	unlock := sync.OnceFunc(m.member.DB.Lock(string(names[0])))
 	defer unlock()
 	rec, unsaved, err := m.caseOf(ctx, names[0], c, holder)
 	if err == nil && unsaved != nil {
-		err = m.party.DB.Commit(unsaved...)
+		err = m.member.DB.Commit(unsaved...)
 	}
 	if err != nil {
 		return err
 	}
-	f, err := m.party.Fact(ctx, ledger.FactCase, rec.Key)
+	f, err := m.member.Fact(ctx, ledger.FactCase, rec.Key)
 	if err != nil {
 		return err
 	}
 	if f != nil {
 		unlock()
-		return m.party.Append(ctx, op, entries...)
+		return m.member.Append(ctx, op, entries...)
 	}
 	entry, err := ledger.DecodeEntry(rec.Entry)
 	if err != nil {
 		return err
 	}
-	return m.party.Append(ctx, op, append([]ledger.Entry{entry}, entries...)...)
+	return m.member.Append(ctx, op, append([]ledger.Entry{entry}, entries...)...)
 }
 
 // CloseCase withdraws the case about a subject towards holder, if it is open. No response in it can be read again.
@@ -105,7 +106,7 @@ func (m *Manager) CloseCase(ctx context.Context, c exchange.Case, holder exchang
 	if err != nil {
 		return err
 	}
-	defer m.party.DB.Lock(string(names[0]))()
+	defer m.member.DB.Lock(string(names[0]))()
 	rec, known, err := m.cases.Get(names[0])
 	if err != nil || !known {
 		return err
@@ -115,17 +116,17 @@ func (m *Manager) CloseCase(ctx context.Context, c exchange.Case, holder exchang
 
 // WithdrawCase withdraws a case fact, if it is active.
 func (m *Manager) WithdrawCase(ctx context.Context, fact string, holder exchange.Dept) error {
-	if f, err := m.party.Fact(ctx, ledger.FactCase, fact); err != nil || f == nil || !f.Active {
-		return party.LedgerError("consent.CloseCase", err)
+	if f, err := m.member.Fact(ctx, ledger.FactCase, fact); err != nil || f == nil || !f.Active {
+		return local.LedgerError("consent.CloseCase", err)
 	}
-	entry := m.party.FactEntry(ledger.FactChange{Type: ledger.FactCase, Key: fact, Action: ledger.Withdraw,
-		Provider: holder, Grantee: m.party.Self})
-	return m.party.Append(ctx, "consent.CloseCase", entry)
+	entry := m.member.FactEntry(ledger.FactChange{Type: ledger.FactCase, Key: fact, Action: ledger.Withdraw,
+		Provider: holder, Grantee: m.member.Self})
+	return m.member.Append(ctx, "consent.CloseCase", entry)
 }
 
 // AttachCase adds the proof of its case to a request, if the case is open. It takes the subject from the attached legal
 // basis, so that a request about somebody else is denied for the scope of that basis, and not for its case.
-func (m *Manager) AttachCase(r *grounds.Request) error {
+func (m *Manager) AttachCase(r *decision.Request) error {
 	basis := authority.Record{Subject: r.Subject}
 	if r.Authority != nil {
 		if record, err := authority.Decode(r.Authority.Record); err == nil {
@@ -152,7 +153,7 @@ func (m *Manager) AttachCase(r *grounds.Request) error {
 	}
 	open, err := m.Admit(r.Case.Case, r.Holder, subject, r.Case.Key)
 	if !open { // the holder denies the request, which records the attempt
-		r.Case = grounds.CaseProof{Case: r.Case.Case}
+		r.Case = decision.CaseProof{Case: r.Case.Case}
 	}
 	return err
 }

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/ledger"
@@ -38,8 +38,8 @@ type inquiry struct {
 // RequestConfirmation notes that a denial waits for the person's word. Who has just said no to the same
 // is left in peace (eachInquiry), but can give it: it may have been somebody else's forgery that
 // they said no to.
-func (m *Manager) RequestConfirmation(q grounds.Request, denial ledger.ID) error {
-	defer m.party.DB.Lock("inquiry\x00" + q.Authority.Key)()
+func (m *Manager) RequestConfirmation(q decision.Request, denial ledger.ID) error {
+	defer m.member.DB.Lock("inquiry\x00" + q.Authority.Key)()
 	id, asks, err := m.inquiryOf(q)
 	if err != nil {
 		return err
@@ -75,7 +75,7 @@ func (m *Manager) eachInquiry(from []byte, fn func(authority ledger.ID) error) e
 // called back is asked then too.
 func waits(v *ledger.View, law profile.Profile, id ledger.ID, given bool) (open, over bool) {
 	f := v.Fact(ledger.FactAuthority, id.String())
-	if f == nil || grounds.Heard(v, f.Key) != "" {
+	if f == nil || decision.Confirmation(v, f.Key) != "" {
 		return false, true
 	}
 	return f.In(v.Now()) || given, !v.Now().Before(law.RefusalRests.From(basisEnd(f)))
@@ -103,11 +103,11 @@ func (m *Manager) Unconfirmed(ctx context.Context, p exchange.Page) (list []exch
 		var r authority.Record
 		var asks inquiry
 		var open bool
-		r, asks, open, err = m.unheard(ctx, ids[i])
+		r, asks, open, err = m.unconfirmed(ctx, ids[i])
 		switch {
 		case err == nil && open:
 			q := publicInquiry(r, asks, s)
-			switch addressees.Check(ctx, q.Subject, q.Deputy, restsOnPaper(r)) {
+			switch addressees.Check(ctx, q.Subject, q.Deputy, dependsOnPaper(r)) {
 			case notice.AddressAllowed:
 				list = append(list, q)
 			case notice.AddressBlocked:
@@ -116,7 +116,7 @@ func (m *Manager) Unconfirmed(ctx context.Context, p exchange.Page) (list []exch
 				list = append(list, q)
 			}
 		case exchange.Is(err, exchange.Internal): // one that cannot be read holds up no other
-			m.party.Log.Warn("failed to read a consent that needs confirmation", "authority", ids[i].String(),
+			m.member.Log.Warn("failed to read a consent that needs confirmation", "authority", ids[i].String(),
 				"err", err)
 			err = nil
 		}
@@ -124,26 +124,27 @@ func (m *Manager) Unconfirmed(ctx context.Context, p exchange.Page) (list []exch
 	return list, next, err
 }
 
-// unheard returns the record about which a person has to be asked, unless that is over.
-func (m *Manager) unheard(ctx context.Context, id ledger.ID) (r authority.Record, asks inquiry, open bool, err error) {
+// unconfirmed returns the record about which a person has to be asked, unless that is over.
+func (m *Manager) unconfirmed(ctx context.Context, id ledger.ID) (r authority.Record, asks inquiry, open bool,
+	err error) {
 	asks, known, err := m.loadInquiry(id)
 	if err != nil || !known {
 		return r, asks, false, err
 	}
-	law, err := m.party.Law(ctx)
+	law, err := m.member.Law(ctx)
 	if err != nil {
 		return r, asks, false, err
 	}
 	over := false
-	err = m.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	err = m.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		open, over = waits(v, law, id, asks.given)
 		return nil
 	})
 	switch {
 	case err != nil:
-		return r, asks, false, party.LedgerError("broker.Inquiries", err)
+		return r, asks, false, local.LedgerError("broker.Inquiries", err)
 	case over:
-		return r, asks, false, m.party.DB.Commit(m.dropInquiry(id)...)
+		return r, asks, false, m.member.DB.Commit(m.dropInquiry(id)...)
 	case !open:
 		return r, asks, false, nil
 	}
@@ -152,9 +153,9 @@ func (m *Manager) unheard(ctx context.Context, id ledger.ID) (r authority.Record
 }
 
 func publicInquiry(r authority.Record, asks inquiry, s notice.Renderer) exchange.Inquiry {
-	q := exchange.Inquiry{ID: ledger.ID(r.ID).String(), AskBy: party.FromMillis(asks.AskBy), Given: asks.given, Requester: r.Grantee, Assurance: string(r.Collection.Assurance), Covered: exchange.Covered{
+	q := exchange.Inquiry{ID: ledger.ID(r.ID).String(), AskBy: local.FromMillis(asks.AskBy), Given: asks.given, Requester: r.Grantee, Assurance: string(r.Collection.Assurance), Covered: exchange.Covered{
 		Provider: r.Provider, Subject: r.Subject, Matter: r.Matter, Case: r.Case, Purposes: r.Purposes, Views: r.Views,
-		Params: r.Params, NotAfter: party.FromMillis(r.NotAfter * 1000), MaxReads: r.Use.MaxReads}}
+		Params: r.Params, NotAfter: local.FromMillis(r.NotAfter * 1000), MaxReads: r.Use.MaxReads}}
 	if d := r.Collection.Deputy; d != nil {
 		q.Deputy = &d.Subject
 	}
@@ -176,7 +177,7 @@ func confirmationKey(id string) []byte { return []byte("confirmation " + id) }
 // once it returns, nothing is released on it any more. To say the same again is no error.
 // Only the department that had to ask can say anything.
 func (m *Manager) Confirm(ctx context.Context, system, id string, r exchange.Reply) (exchange.AuthorityInfo, error) {
-	defer m.party.DB.Lock("confirm\x00" + id)()
+	defer m.member.DB.Lock("confirm\x00" + id)()
 	info, err := m.ledgerStatus(ctx, id)
 	if err != nil {
 		return info, err
@@ -197,7 +198,7 @@ func (m *Manager) Confirm(ctx context.Context, system, id string, r exchange.Rep
 	case info.Confirmation == said:
 		return info, nil
 	case info.Confirmation != "":
-		return info, saidOtherwise()
+		return info, conflictingReply()
 	case !asked:
 		return info, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Confirm",
 			Msg:  "this department has no pending confirmation for this consent",
@@ -211,32 +212,32 @@ func (m *Manager) Confirm(ctx context.Context, system, id string, r exchange.Rep
 			return info, err
 		}
 		// Before the answer itself: the ledger orders a withdrawal against accesses.
-		if info, err = m.end(ctx, id, withdrawal{System: system, Reason: "denied"}, byTheirOwnWord); err != nil {
+		if info, err = m.end(ctx, id, withdrawal{System: system, Reason: "denied"}, withoutWitness); err != nil {
 			return info, err
 		}
 	}
-	entry := m.party.FactEntry(ledger.FactChange{Type: ledger.FactConfirmation, Key: id, Action: ledger.Set, Provider: info.Provider, Grantee: info.Grantee, Content: content})
-	unlock := m.party.DB.Lock(inquiryLock(key)) // or a survey could set the inquiry aside right after this write
+	entry := m.member.FactEntry(ledger.FactChange{Type: ledger.FactConfirmation, Key: id, Action: ledger.Set, Provider: info.Provider, Grantee: info.Grantee, Content: content})
+	unlock := m.member.DB.Lock(inquiryLock(key)) // or a survey could set the inquiry aside right after this write
 	err = m.confirmations.Put(confirmationKey(id), confirmation{System: system, Channel: r.Channel, Given: r.Given, Entry: entry.ID},
 		m.states.activate(key)...)
 	unlock()
 	if err != nil {
 		return info, err
 	}
-	placed, err := m.party.Ledger.Append(ctx, entry)
+	placed, err := m.member.Ledger.Append(ctx, entry)
 	if err != nil {
-		return info, party.LedgerError("broker.Confirm", err)
+		return info, local.LedgerError("broker.Confirm", err)
 	}
-	m.party.Log.Info("recorded a consent confirmation", "system", system, "authority", id, "said", said,
+	m.member.Log.Info("recorded a consent confirmation", "system", system, "authority", id, "said", said,
 		"index", placed.Index, "result", placed.Result.String())
 	// An entry that came second is refused, and then the state says so.
 	if info, err = m.ledgerStatus(ctx, id); err == nil && info.Confirmation != said {
-		return info, saidOtherwise()
+		return info, conflictingReply()
 	}
 	return info, err
 }
 
-func saidOtherwise() error {
+func conflictingReply() error {
 	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeAnswered, Op: "broker.Confirm",
 		Msg:  "a different reply from the person is already recorded",
 		Hint: "the first reply is final; if the person revokes the consent, withdraw it"}
@@ -248,22 +249,22 @@ func (m *Manager) awaits(v *ledger.View, r authority.Record) bool {
 	if r.Basis == exchange.BasisDeceased {
 		return true
 	}
-	words, err := m.party.Reader.Words(v)
+	vocabulary, err := m.member.Reader.Vocabulary(v)
 	if err != nil || r.Basis != exchange.BasisConsent || r.Collection.Own != nil { // that is their word
 		return false
 	}
-	return slices.ContainsFunc(m.rulesUnder(v, words, r), func(rule policy.Rule) bool { return rule.Confirm })
+	return slices.ContainsFunc(m.rulesUnder(v, vocabulary, r), func(rule policy.Rule) bool { return rule.Confirm })
 }
 
 // rulesUnder returns the provider's rules that open something of the record to its grantee.
-func (m *Manager) rulesUnder(v *ledger.View, words grounds.Words, r authority.Record) (rules []policy.Rule) {
+func (m *Manager) rulesUnder(v *ledger.View, vocabulary decision.Vocabulary, r authority.Record) (rules []policy.Rule) {
 	var items []exchange.Item
 	for _, view := range r.Views {
 		items = append(items, view.Item)
 	}
 	slices.Sort(items)
 	for _, item := range slices.Compact(items) {
-		held, _ := m.party.Reader.RulesOf(v, r.Provider, item, words) // a broken bundle opens nothing
+		held, _ := m.member.Reader.RulesOf(v, r.Provider, item, vocabulary) // a broken bundle opens nothing
 		for _, rule := range held {
 			if slices.ContainsFunc(rule.To, func(to policy.Recipient) bool { return to.Dept == r.Grantee }) {
 				rules = append(rules, rule)

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
@@ -14,7 +14,7 @@ const opCourtOrder = "consent.RegisterCourtOrder"
 
 // CourtOrderToSign returns the bytes that two officers sign. It refuses an order that they could not register.
 func (m *Manager) CourtOrderToSign(ctx context.Context, f exchange.CourtOrderForm) ([]byte, error) {
-	message, id := authority.CourtOrderMessage(m.party.Engine, m.party.Ledger.Origin(), m.party.Self, f)
+	message, id := authority.CourtOrderMessage(m.member.Engine, m.member.Ledger.Origin(), m.member.Self, f)
 	_, err := m.unsignedOrder(ctx, id, f)
 	return message, err
 }
@@ -23,8 +23,8 @@ func (m *Manager) CourtOrderToSign(ctx context.Context, f exchange.CourtOrderFor
 // is one legal basis.
 func (m *Manager) RegisterCourtOrder(ctx context.Context, system, key string,
 	f exchange.CourtOrderForm) (exchange.AuthorityInfo, error) {
-	message, id := authority.CourtOrderMessage(m.party.Engine, m.party.Ledger.Origin(), m.party.Self, f)
-	defer m.party.DB.Lock("order\x00" + string(id[:]))()
+	message, id := authority.CourtOrderMessage(m.member.Engine, m.member.Ledger.Origin(), m.member.Self, f)
+	defer m.member.DB.Lock("order\x00" + string(id[:]))()
 	create := func(ledger.ID) (registered, error) {
 		name := ledger.ID(id).String()
 		earlier, err := m.fact(ctx, name)
@@ -35,7 +35,7 @@ func (m *Manager) RegisterCourtOrder(ctx context.Context, system, key string,
 		if err != nil {
 			return registered{}, err
 		}
-		record.Order.Officers, err = m.party.TwoSigners(ctx, opCourtOrder, message, f.Signatures)
+		record.Order.Officers, err = m.member.TwoSigners(ctx, opCourtOrder, message, f.Signatures)
 		if err != nil || earlier != nil {
 			return registered{Key: name}, err
 		}
@@ -58,15 +58,15 @@ func (m *Manager) unsignedOrder(ctx context.Context, id authority.ID,
 		return authority.Record{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: opCourtOrder,
 			Msg: msg, Hint: hint}
 	}
-	base, err := m.party.Baseline(ctx)
+	base, err := m.member.Baseline(ctx)
 	switch {
 	case err != nil:
-		return authority.Record{}, party.LedgerError(opCourtOrder, err)
-	case base == nil || !slices.Contains(base.Courts, m.party.Self):
+		return authority.Record{}, local.LedgerError(opCourtOrder, err)
+	case base == nil || !slices.Contains(base.Courts, m.member.Self):
 		return bad("only a court or an arbitration body registers an order",
 			"the sharing authority lists them under courts in its baseline")
 	}
-	record, err := authority.FromCourtOrder(id, m.party.Self, f, authority.Signers{}, base.Law, m.party.Clock())
+	record, err := authority.FromCourtOrder(id, m.member.Self, f, authority.Signers{}, base.Law, m.member.Clock())
 	if err != nil {
 		return bad(err.Error(), "see xinqiao manual privacy/court-orders")
 	}

@@ -7,7 +7,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/event"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -57,8 +57,8 @@ func (m *Manager) dropInquiry(id ledger.ID) []records.Change {
 // survey reads the active inquiries. It deletes those that are over, sets the follow-up checks aside, and calls open
 // for the others that await their subject. It returns how many stay active.
 func (m *Manager) survey(ctx context.Context, open func(id ledger.ID, asks inquiry)) (active uint64, err error) {
-	defer m.party.DB.Lock("\x00survey")()
-	now, lock := m.party.Clock(), func(key []byte) string { return inquiryLock(idOf(key)) }
+	defer m.member.DB.Lock("\x00survey")()
+	now, lock := m.member.Clock(), func(key []byte) string { return inquiryLock(idOf(key)) }
 	errWake := m.states.wake.Fire(ctx, now, lock, func(t records.Timer) ([]records.Change, error) {
 		return m.states.activate(idOf(t.Key)), nil
 	})
@@ -78,13 +78,13 @@ func (m *Manager) review(ctx context.Context, id ledger.ID, open func(ledger.ID,
 	if err != nil || !known {
 		return nil, err
 	}
-	law, err := m.party.Law(ctx)
+	law, err := m.member.Law(ctx)
 	if err != nil {
 		return nil, err
 	}
 	var waiting, over bool
 	var basis *ledger.Fact
-	if err := m.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	if err := m.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		waiting, over = waits(v, law, id, asks.given)
 		basis = v.Fact(ledger.FactAuthority, id.String())
 		return nil
@@ -94,7 +94,7 @@ func (m *Manager) review(ctx context.Context, id ledger.ID, open func(ledger.ID,
 	switch {
 	case basis == nil: // this node's ledger is behind
 		return nil, records.ErrLater
-	case over && !m.party.ClockAgreed(ctx):
+	case over && !m.member.ClockAgreed(ctx):
 		return nil, records.ErrLater
 	case over:
 		return m.dropInquiry(id), nil
@@ -119,22 +119,22 @@ func (m *Manager) review(ctx context.Context, id ledger.ID, open func(ledger.ID,
 
 func (m *Manager) setAside(id ledger.ID, asks inquiry, over time.Time) []records.Change {
 	changes := []records.Change{m.states.announce.Set(records.Timer{At: asks.since(), Key: id[:]})}
-	next := party.FromMillis(asks.AskBy)
-	if now := m.party.Clock(); !next.After(now) {
+	next := local.FromMillis(asks.AskBy)
+	if now := m.member.Clock(); !next.After(now) {
 		// The ledger's time decides when it is over, and lags the clock while nothing is appended.
-		next = party.Later(over, now.Add(time.Hour))
+		next = local.Later(over, now.Add(time.Hour))
 		changes = append(changes, m.states.late.Set(id[:], struct{}{}))
 	}
 	return append(changes, m.states.wake.Set(records.Timer{At: next, Key: id[:]}))
 }
 
 // since returns since when the subject has to be asked.
-func (asks inquiry) since() time.Time { return party.FromMillis(asks.AskBy).Add(-askWithin) }
+func (asks inquiry) since() time.Time { return local.FromMillis(asks.AskBy).Add(-askWithin) }
 
 // CountUnconfirmed counts the consents that await confirmation by their subject.
-func (m *Manager) CountUnconfirmed(ctx context.Context) (n Unheard, err error) {
+func (m *Manager) CountUnconfirmed(ctx context.Context) (n Unconfirmed, err error) {
 	before, errBefore := m.inquiries.Count() // one that is added during the survey is not a follow-up check yet
-	active, err := m.survey(ctx, func(_ ledger.ID, asks inquiry) { n.add(asks, m.party.Clock()) })
+	active, err := m.survey(ctx, func(_ ledger.ID, asks inquiry) { n.add(asks, m.member.Clock()) })
 	after, errAfter := m.inquiries.Count()
 	late, errLate := m.states.late.Count()
 	all := uint64(min(before, after))

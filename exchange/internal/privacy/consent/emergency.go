@@ -6,8 +6,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/profile"
@@ -23,28 +23,28 @@ func (m *Manager) DeclareEmergency(ctx context.Context, system, key string, f ex
 
 func (m *Manager) newEmergency(ctx context.Context, id ledger.ID, f exchange.EmergencyForm) (registered, error) {
 	const op = "broker.Declare"
-	officer, err := m.party.ActiveTicket(ctx, op, "/officer", f.Officer, false)
+	officer, err := m.member.ActiveTicket(ctx, op, "/officer", f.Officer, false)
 	if err != nil {
 		return registered{}, err
 	}
-	second, err := m.party.ActiveTicket(ctx, op, "/second", f.Second, true)
+	second, err := m.member.ActiveTicket(ctx, op, "/second", f.Second, true)
 	if err != nil {
 		return registered{}, err
 	}
-	salt, err := m.party.Keys.LocalTag("incident", []byte(string(f.Provider)+"\x00"+string(f.Incident)+"\x00"+party.SubjectKey(f.Subject)))
+	salt, err := m.member.Keys.LocalTag("incident", []byte(string(f.Provider)+"\x00"+string(f.Incident)+"\x00"+local.SubjectKey(f.Subject)))
 	if err != nil {
 		return registered{}, err
 	}
-	law, err := m.party.Law(ctx)
+	law, err := m.member.Law(ctx)
 	if err != nil {
 		return registered{}, err
 	}
-	record, err := authority.FromEmergency(id, m.party.Self, f, officer, second, salt, law, m.party.Clock())
+	record, err := authority.FromEmergency(id, m.member.Self, f, officer, second, salt, law, m.member.Clock())
 	if err != nil {
 		return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Msg: err.Error(),
 			Hint: "see the API description for the fields of an emergency", Err: err}
 	}
-	tag := record.Tag(m.party.Engine)
+	tag := record.Tag(m.member.Engine)
 	if err := m.mayDeclare(ctx, f, tag, law); err != nil {
 		return registered{}, err
 	}
@@ -52,7 +52,7 @@ func (m *Manager) newEmergency(ctx context.Context, id ledger.ID, f exchange.Eme
 	if err != nil {
 		return r, err
 	}
-	r.First, err = m.party.EncodedFactEntry(ledger.FactChange{Type: ledger.FactEmergency, Key: r.Key, Action: ledger.Set, Provider: f.Provider, Grantee: m.party.Self,
+	r.First, err = m.member.EncodedFactEntry(ledger.FactChange{Type: ledger.FactEmergency, Key: r.Key, Action: ledger.Set, Provider: f.Provider, Grantee: m.member.Self,
 		NotBefore: record.NotBefore, NotAfter: record.NotAfter, Commitment: tag})
 	return r, err
 }
@@ -60,19 +60,19 @@ func (m *Manager) newEmergency(ctx context.Context, id ledger.ID, f exchange.Eme
 // mayDeclare refuses what the holder would deny, before it stands on the ledger and wants
 // a review.
 func (m *Manager) mayDeclare(ctx context.Context, f exchange.EmergencyForm, tag gm.Digest, law profile.Profile) error {
-	list, err := m.emergencies(ctx, m.party.Self)
+	list, err := m.emergencies(ctx, m.member.Self)
 	if err != nil {
 		return err
 	}
-	now := m.party.Clock()
-	if len(authority.Suspended(list, m.party.Self, now)) > 0 {
+	now := m.member.Clock()
+	if len(authority.Suspended(list, m.member.Self, now)) > 0 {
 		return &exchange.Error{Kind: exchange.Denied, Code: exchange.DenyEmergency, Op: "broker.Declare",
 			Msg:     "this department's right to emergency access is suspended",
 			Hint:    "have another department review the open emergencies: xinqiao emergency list",
 			Reasons: []exchange.Reason{{Code: exchange.DenyEmergency, Article: law.Denials[string(exchange.DenyEmergency)].ZH}}}
 	}
 	for _, e := range list {
-		if over := law.EmergencyLasts.From(e.At); e.Provider == f.Provider && e.Grantee == m.party.Self && e.Tag == tag && f.NotAfter.After(over) {
+		if over := law.EmergencyLasts.From(e.At); e.Provider == f.Provider && e.Grantee == m.member.Self && e.Tag == tag && f.NotAfter.After(over) {
 			return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Declare", Pointer: "/notAfter",
 				Msg: "emergency access for this incident and person expires at " + over.UTC().Format(time.RFC3339) +
 					" and cannot be extended",
@@ -91,23 +91,23 @@ func (m *Manager) Emergencies(ctx context.Context) ([]authority.Emergency, error
 func (m *Manager) emergencies(ctx context.Context, requester exchange.Dept) (list []authority.Emergency, err error) {
 	facts := map[ledger.FactType][]*ledger.Fact{}
 	for _, t := range []ledger.FactType{ledger.FactEmergency, ledger.FactReview} {
-		for f, err := range m.party.Ledger.After(ctx, ledger.Selection{Type: t, Grantee: requester}, 0) {
+		for f, err := range m.member.Ledger.After(ctx, ledger.Selection{Type: t, Grantee: requester}, 0) {
 			if err != nil {
-				return nil, party.LedgerError("broker.Emergencies", err)
+				return nil, local.LedgerError("broker.Emergencies", err)
 			}
 			facts[t] = append(facts[t], f)
 		}
 	}
-	err = m.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		_, base, err := m.party.Vocabulary(v)
+	err = m.member.Ledger.Read(ctx, func(v *ledger.View) error {
+		_, base, err := m.member.Vocabulary(v)
 		if err != nil {
 			return err
 		}
-		list, err = grounds.Emergencies(v, base, func(t ledger.FactType) []*ledger.Fact { return facts[t] })
+		list, err = decision.Emergencies(v, base, func(t ledger.FactType) []*ledger.Fact { return facts[t] })
 		return err
 	})
 	if err != nil {
-		return nil, party.LedgerError("broker.Emergencies", err)
+		return nil, local.LedgerError("broker.Emergencies", err)
 	}
 	return list, nil
 }

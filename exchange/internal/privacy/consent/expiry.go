@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -14,9 +14,9 @@ import (
 func (m *Manager) keyTimer(key []byte, r registered) records.Timer {
 	entry, err := ledger.DecodeEntry(r.Entry)
 	if err != nil || entry.Fact == nil { // the legal basis was on the ledger already, where a retry finds it too
-		return records.Timer{At: m.party.Clock().Add(party.KeyLife), Key: key}
+		return records.Timer{At: m.member.Clock().Add(local.KeyLife), Key: key}
 	}
-	end := party.Later(party.FromMillis(entry.Origin).Add(party.KeyLife), time.Unix(entry.Fact.NotAfter, 0))
+	end := local.Later(local.FromMillis(entry.Origin).Add(local.KeyLife), time.Unix(entry.Fact.NotAfter, 0))
 	return records.Timer{At: end, Key: key}
 }
 
@@ -31,7 +31,7 @@ func (m *Manager) backfillKey(key, raw []byte) ([]records.Timer, error) {
 // Expire deletes the expired idempotency keys of registrations.
 func (m *Manager) Expire(ctx context.Context) error {
 	lock := func(key []byte) string { return string(key) }
-	return m.keyTimers.Fire(ctx, m.party.Clock(), lock, func(t records.Timer) ([]records.Change, error) {
+	return m.keyTimers.Fire(ctx, m.member.Clock(), lock, func(t records.Timer) ([]records.Change, error) {
 		return []records.Change{m.registrations.Unset(t.Key)}, nil
 	})
 }

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -24,7 +24,7 @@ const askWithin = 7 * 24 * time.Hour
 // PrepareFollowUp returns the change that notes whom to call back about an answer, to be written
 // together with it, and holds the inquiry until done is called. It has the record itself: to
 // take the consent back or to erase the access spares nobody the question.
-func (m *Manager) PrepareFollowUp(q grounds.Request, facts *policy.Facts, answer ledger.ID) (
+func (m *Manager) PrepareFollowUp(q decision.Request, facts *policy.Facts, answer ledger.ID) (
 	changes []records.Change, done func(), err error) {
 	done = func() {}
 	if a := facts.Authority; a.Basis != exchange.BasisConsent || a.Confirmed || a.OwnKey { // the latter two are their own word
@@ -33,7 +33,7 @@ func (m *Manager) PrepareFollowUp(q grounds.Request, facts *policy.Facts, answer
 	if drawn, err := m.drawn(q.Authority.Key); err != nil || !drawn {
 		return nil, done, err
 	}
-	done = m.party.DB.Lock("inquiry\x00" + q.Authority.Key)
+	done = m.member.DB.Lock("inquiry\x00" + q.Authority.Key)
 	id, asks, err := m.inquiryOf(q)
 	if err != nil || asks.given {
 		return nil, done, err
@@ -47,13 +47,13 @@ func (m *Manager) PrepareFollowUp(q grounds.Request, facts *policy.Facts, answer
 // the consent alone, so who asks often, or tries again, has no other lot; and on a key of this
 // department, so nobody else can tell the lot or choose an id by it.
 func (m *Manager) drawn(id string) (bool, error) {
-	lot, err := m.party.Keys.LocalTag("call-back", []byte(id))
+	lot, err := m.member.Keys.LocalTag("call-back", []byte(id))
 	return binary.BigEndian.Uint64(lot[:8])%100 < uint64(m.cfg.FollowUpPercent), err
 }
 
 // inquiryOf returns what is kept of the inquiry about a request's consent, or a new one. The
 // caller holds its lock.
-func (m *Manager) inquiryOf(q grounds.Request) (id ledger.ID, asks inquiry, err error) {
+func (m *Manager) inquiryOf(q decision.Request) (id ledger.ID, asks inquiry, err error) {
 	if id, err = ledger.ParseID(q.Authority.Key); err != nil {
 		return id, asks, err
 	}
@@ -65,7 +65,7 @@ func (m *Manager) inquiryOf(q grounds.Request) (id ledger.ID, asks inquiry, err 
 	if err != nil {
 		return id, asks, err
 	}
-	asks.AskBy = m.party.Clock().Add(askWithin).UnixMilli()
+	asks.AskBy = m.member.Clock().Add(askWithin).UnixMilli()
 	if r.Basis != exchange.BasisDeceased { // there a no says that somebody lives, who has refused nothing
 		asks.No, err = m.refusalKeys(q.Requester, exchange.Refusal{Provider: r.Provider, Subject: r.Subject, Purposes: r.Purposes})
 	}
@@ -77,7 +77,7 @@ func (m *Manager) loadInquiry(id ledger.ID) (asks inquiry, known bool, err error
 		return asks, known, err
 	}
 	for _, answer := range asks.Answers {
-		_, stands, err := m.party.EntryStatus(answer)
+		_, stands, err := m.member.EntryStatus(answer)
 		if err != nil && !errors.Is(err, ledger.ErrArchived) {
 			return asks, true, err
 		}
@@ -96,15 +96,15 @@ func (m *Manager) about(asks inquiry) (r authority.Record, ok bool, err error) {
 	if asks.Denial.IsZero() {
 		return r, false, nil
 	}
-	raw, ok, err := m.party.Body(m.party.Self, asks.Denial)
+	raw, ok, err := m.member.Body(m.member.Self, asks.Denial)
 	if err != nil || !ok {
 		return r, false, err
 	}
-	body, _, err := ledger.DecodeBody(m.party.Engine, raw)
+	body, _, err := ledger.DecodeBody(m.member.Engine, raw)
 	if err != nil {
 		return r, false, err
 	}
-	q, err := party.ReadUnverified(body.Request)
+	q, err := local.ReadUnverified(body.Request)
 	if err != nil || q.Authority == nil {
 		return r, false, err
 	}
@@ -112,11 +112,11 @@ func (m *Manager) about(asks inquiry) (r authority.Record, ok bool, err error) {
 	return r, err == nil, err
 }
 
-// Unheard counts the consents about which people have to be asked, and those of them about
+// Unconfirmed counts the consents about which people have to be asked, and those of them about
 // which they should have been by now.
-type Unheard struct{ All, Late uint64 }
+type Unconfirmed struct{ All, Late uint64 }
 
-func (u *Unheard) add(asks inquiry, now time.Time) {
+func (u *Unconfirmed) add(asks inquiry, now time.Time) {
 	u.All++
 	if now.UnixMilli() >= asks.AskBy {
 		u.Late++

@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/fair"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/exchange/internal/privacy/notice"
@@ -30,8 +30,8 @@ type Config struct {
 
 // A Manager keeps one department's legal bases, as requester and as holder. It is safe for concurrent use.
 type Manager struct {
-	UnitQuota party.DailyQuota // counter work, by unit
-	unitBulk  party.DailyQuota // bulk work, by unit
+	UnitQuota local.DailyQuota // counter work, by unit
+	unitBulk  local.DailyQuota // bulk work, by unit
 	// Admit, if set, reports whether a request under a case number may rest on a case fact. Set it before any request.
 	Admit func(c exchange.Case, holder exchange.Dept, s exchange.Subject, fact string) (bool, error)
 	// CheckInCase, if set, refuses a request on a sheet's consent that no case has. Set it before any request.
@@ -46,8 +46,8 @@ type Manager struct {
 	Registers   Registers
 	VerifyProof func(context.Context, authority.Record) error
 
-	party *party.Party
-	cfg   Config
+	member *local.Member
+	cfg    Config
 
 	registrations records.Table[registered] // by system and idempotency key
 	inquiries     records.Table[inquiry]    // consents to confirm with their subject
@@ -65,9 +65,9 @@ type Manager struct {
 }
 
 // New returns a Manager and declares its tables.
-func New(p *party.Party, cfg Config) *Manager {
+func New(p *local.Member, cfg Config) *Manager {
 	m := &Manager{
-		party: p, cfg: cfg,
+		member: p, cfg: cfg,
 		registrations: records.NewTable[registered](p.DB, "idempotency", records.UntilExpired, records.Kept),
 		inquiries:     records.NewTable[inquiry](p.DB, "inquiry", records.UntilDone, records.Kept),
 		authorities:   newAuthorities(p.DB),

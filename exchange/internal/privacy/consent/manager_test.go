@@ -6,7 +6,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 )
 
 func TestFollowUpSampleIsStableAndSecret(t *testing.T) {
@@ -16,7 +16,7 @@ func TestFollowUpSampleIsStableAndSecret(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m := &Manager{party: &party.Party{Config: party.Config{Keys: keys}}, cfg: Config{FollowUpPercent: percent}}
+		m := &Manager{member: &local.Member{Config: local.Config{Keys: keys}}, cfg: Config{FollowUpPercent: percent}}
 		return func(id string) bool {
 			drawn, err := m.drawn(id)
 			if err != nil {

@@ -22,7 +22,8 @@ func markedKey(key []byte) []byte {
 
 func (m *Manager) markRefusals(ctx context.Context, keys [][]byte, until int64) error {
 	for _, key := range keys {
-		if err := m.party.Mark(ctx, lifecycle.Mark{Topic: refusalTopic, ID: ledger.ID(key), Value: until}); err != nil {
+		if err := m.member.Mark(ctx, lifecycle.Mark{Topic: refusalTopic, ID: ledger.ID(key),
+			Value: until}); err != nil {
 			return err
 		}
 	}

@@ -5,18 +5,18 @@ import (
 	"fmt"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
 // checkNotMoved refuses a legal basis that names an item's old holder, or a matter that this department has given up.
 func (m *Manager) checkNotMoved(ctx context.Context, op string, c exchange.Covered) error {
-	moved, err := m.party.Successions(ctx)
+	moved, err := m.member.Successions(ctx)
 	if err != nil {
 		return err
 	}
-	if lead := moved.Lead(m.party.Self, c.Matter); lead != m.party.Self {
+	if lead := moved.Lead(m.member.Self, c.Matter); lead != m.member.Self {
 		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Pointer: "/matter",
 			Msg: "this matter has moved to " + string(lead), Hint: "that department handles new applications"}
 	}
@@ -42,30 +42,30 @@ func opensNewWork(form any) bool {
 // MovedMatter is the holder's side of checkNotMoved. It returns the department that a permitted request's matter has
 // moved to, or "" if the requester may still use the matter: in a case that it had opened before the move, in a step
 // that the new lead has given it, or in an emergency.
-func (m *Manager) MovedMatter(ctx context.Context, r grounds.Reading) (exchange.Dept, error) {
+func (m *Manager) MovedMatter(ctx context.Context, r decision.Reading) (exchange.Dept, error) {
 	const op = "consent.MovedMatter"
 	f := r.Facts
 	if f.Own.Present || f.Authority.Basis == exchange.BasisEmergency {
 		return "", nil
 	}
-	succession, err := m.party.Fact(ctx, ledger.FactSuccession, string(f.Requester))
+	succession, err := m.member.Fact(ctx, ledger.FactSuccession, string(f.Requester))
 	if err != nil || !givesUp(succession, f.Matter) {
-		return "", party.LedgerError(op, err)
+		return "", local.LedgerError(op, err)
 	}
 	opened := r.Basis.At(ledger.SlotCase).Version
-	versions, err := m.party.Ledger.Versions(succession, opened)
+	versions, err := m.member.Ledger.Versions(succession, opened)
 	if err != nil {
-		return "", party.LedgerError(op, err)
+		return "", local.LedgerError(op, err)
 	}
 	if then := versions[len(versions)-1]; !givesUp(then, f.Matter) {
 		return "", nil
 	}
 	if m.HasStep != nil {
 		if has, err := m.HasStep(ctx, f.Matter, f.Requester); has || err != nil {
-			return "", party.LedgerError(op, err)
+			return "", local.LedgerError(op, err)
 		}
 	}
-	moved, err := m.party.Successions(ctx)
+	moved, err := m.member.Successions(ctx)
 	return moved.Lead(f.Requester, f.Matter), err
 }
 

@@ -7,7 +7,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
@@ -25,13 +25,13 @@ func (m *Manager) standsAs(ctx context.Context, id string) ([]authority.Opening,
 	if len(own.Narrower) == 0 {
 		return []authority.Opening{own.Opening}, nil
 	}
-	f, err := m.party.Fact(ctx, ledger.FactAuthority, id)
+	f, err := m.member.Fact(ctx, ledger.FactAuthority, id)
 	if err != nil || f == nil {
-		return nil, party.LedgerError("broker.Authority", err)
+		return nil, local.LedgerError("broker.Authority", err)
 	}
 	var list []authority.Opening
 	for _, c := range append([]gm.Digest{f.Commitment}, f.Wider()...) {
-		if i := own.find(m.party.Engine, c); i >= 0 {
+		if i := own.find(m.member.Engine, c); i >= 0 {
 			list = append(list, own.all()[i])
 		}
 	}
@@ -54,7 +54,7 @@ func (m *Manager) Narrow(ctx context.Context, system, id string, from exchange.H
 	if err := m.RefuseLost(ctx, op, id); err != nil { // before the lock, which recovery takes
 		return exchange.AuthorityInfo{}, err
 	}
-	defer m.party.DB.Lock("withdraw\x00" + id)()
+	defer m.member.DB.Lock("withdraw\x00" + id)()
 	info, err := m.ledgerStatus(ctx, id)
 	if err != nil {
 		return info, err
@@ -76,11 +76,11 @@ func (m *Manager) Narrow(ctx context.Context, system, id string, from exchange.H
 		return info, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: op,
 			Msg: "the consent was withdrawn", Hint: "further access needs a new consent"}
 	}
-	law, err := m.party.Law(ctx)
+	law, err := m.member.Law(ctx)
 	if err != nil {
 		return info, err
 	}
-	next, err := record.Narrow(to, law, m.party.Clock())
+	next, err := record.Narrow(to, law, m.member.Clock())
 	if err != nil {
 		return info, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Msg: err.Error(),
 			Hint: "a consent cannot be widened: ask the person and register a new one", Err: err}
@@ -97,18 +97,18 @@ func (m *Manager) Narrow(ctx context.Context, system, id string, from exchange.H
 		return info, err
 	}
 	change.NotAfter, change.MaxReads = next.NotAfter, next.Use.MaxReads
-	entry := m.party.FactEntry(change)
-	m.party.Crash("narrow-before-append")
-	if err := m.party.Append(ctx, op, entry); err != nil {
+	entry := m.member.FactEntry(change)
+	m.member.Crash("narrow-before-append")
+	if err := m.member.Append(ctx, op, entry); err != nil {
 		return info, err
 	}
-	m.party.Log.Info("consent narrowed", "system", system, "authority", id)
+	m.member.Log.Info("consent narrowed", "system", system, "authority", id)
 	return m.ledgerStatus(ctx, id)
 }
 
 // narrowerOpening derives the salt from this department's keys, so that a restored node can make the same opening.
 func (m *Manager) narrowerOpening(record []byte) (authority.Opening, error) {
-	salt, err := m.party.Keys.LocalTag("narrowing-salt", record)
+	salt, err := m.member.Keys.LocalTag("narrowing-salt", record)
 	return authority.Opening{Record: record, Salt: salt}, err
 }
 
@@ -121,9 +121,9 @@ func (m *Manager) supersede(ctx context.Context, id string, record []byte, first
 	if err != nil {
 		return c, err
 	}
-	present, err := m.party.Fact(ctx, ledger.FactAuthority, id)
+	present, err := m.member.Fact(ctx, ledger.FactAuthority, id)
 	if err != nil {
-		return c, party.LedgerError("broker.Narrow", err)
+		return c, local.LedgerError("broker.Narrow", err)
 	}
 	if len(present.Wider()) >= ledger.MaxNarrowings || len(own.Narrower) >= 4*ledger.MaxNarrowings {
 		return c, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: "broker.Narrow",
@@ -144,5 +144,5 @@ func (m *Manager) supersede(ctx context.Context, id string, record []byte, first
 			return c, err
 		}
 	}
-	return present.Narrowing(own.Narrower[at].Commitment(m.party.Engine)), nil
+	return present.Narrowing(own.Narrower[at].Commitment(m.member.Engine)), nil
 }

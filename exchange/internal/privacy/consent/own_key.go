@@ -8,9 +8,9 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/lifecycle"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/profile"
@@ -18,7 +18,7 @@ import (
 
 // CheckRevoked takes back what a revocation list contradicts, or what none confirms, and what the
 // subject has taken back here before it was registered.
-func (m *Manager) CheckRevoked(q grounds.Request, r *grounds.Reading) {
+func (m *Manager) CheckRevoked(q decision.Request, r *decision.Reading) {
 	if !r.Facts.Authority.OwnKey {
 		return
 	}
@@ -27,7 +27,7 @@ func (m *Manager) CheckRevoked(q grounds.Request, r *grounds.Reading) {
 		err = m.cfg.PersonRevoked(r.Own.Chain, r.Own.Registered)
 	}
 	if err != nil {
-		m.party.Log.Warn("rejected a digitally signed consent", "requester", string(r.Facts.Requester), "err", err)
+		m.member.Log.Warn("rejected a digitally signed consent", "requester", string(r.Facts.Requester), "err", err)
 		r.Facts.Authority.OwnKey = false
 	}
 }
@@ -38,7 +38,7 @@ func (m *Manager) ToSign(ctx context.Context, system string, f exchange.ConsentF
 	if err := m.mayAsk(ctx, system, f.Covered); err != nil {
 		return exchange.ToSign{}, err
 	}
-	law, err := m.party.Law(ctx)
+	law, err := m.member.Law(ctx)
 	if err == nil {
 		_, err = m.cfg.Notices.CheckShown(law, f.Notice)
 	}
@@ -46,18 +46,18 @@ func (m *Manager) ToSign(ctx context.Context, system string, f exchange.ConsentF
 		return exchange.ToSign{}, err
 	}
 	if f.NotBefore.IsZero() {
-		f.NotBefore = m.party.Clock()
+		f.NotBefore = m.member.Clock()
 	}
-	drawn := party.Nonce()
+	drawn := local.Nonce()
 	s := exchange.ToSign{Nonce: hex.EncodeToString(drawn[:16]), NotBefore: f.NotBefore.UTC().Truncate(time.Second)}
-	s.Consent = gm.Preimage(exchange.DomainConsent, f.Statement(m.party.Ledger.Origin(), m.party.Self, s.Nonce))
-	s.Withdrawal = gm.Preimage(exchange.DomainWithdrawal, exchange.Withdrawal(m.party.Ledger.Origin(), s.Nonce))
+	s.Consent = gm.Preimage(exchange.DomainConsent, f.Statement(m.member.Ledger.Origin(), m.member.Self, s.Nonce))
+	s.Withdrawal = gm.Preimage(exchange.DomainWithdrawal, exchange.Withdrawal(m.member.Ledger.Origin(), s.Nonce))
 	return s, nil
 }
 
 // ownID returns the id of the consent that a subject gives or takes back with a signature.
 func (m *Manager) ownID(s exchange.OwnSignature) (ledger.ID, gm.PublicKey, error) {
-	id, key, err := m.party.Reader.OwnID(s)
+	id, key, err := m.member.Reader.OwnID(s)
 	if err != nil {
 		return id, key, badSignature("broker.ownID", "the signature's nonce or certificate cannot be read: "+err.Error(), err)
 	}
@@ -71,11 +71,11 @@ func badSignature(op, msg string, err error) error {
 
 // checkOwn refuses a signed consent that the holder would deny.
 func (m *Manager) checkOwn(ctx context.Context, r authority.Record) error {
-	base, err := m.party.Baseline(ctx)
+	base, err := m.member.Baseline(ctx)
 	if err != nil {
 		return err
 	}
-	if err := m.party.Reader.OwnSigned(base, r, m.party.Clock()); err != nil {
+	if err := m.member.Reader.OwnSigned(base, r, m.member.Clock()); err != nil {
 		return badSignature("broker.Register", "the subject's signature is invalid: "+err.Error(), err)
 	}
 	return nil
@@ -93,16 +93,16 @@ func (m *Manager) WithdrawSigned(ctx context.Context, system, id string, s excha
 			"the consent was signed with another key or nonce", nil)
 	}
 	sig, err := gm.ParseSignature(s.Value)
-	if err != nil || !m.party.Engine.Verify(key, gm.Preimage(exchange.DomainWithdrawal, exchange.Withdrawal(m.party.Ledger.Origin(), s.Nonce)), sig) {
+	if err != nil || !m.member.Engine.Verify(key, gm.Preimage(exchange.DomainWithdrawal, exchange.Withdrawal(m.member.Ledger.Origin(), s.Nonce)), sig) {
 		return exchange.AuthorityInfo{}, badSignature("broker.TakeBack",
 			"the signature does not match this withdrawal", err)
 	}
-	defer m.party.DB.Lock(ownLock(s.Nonce))()
-	info, err := m.end(ctx, id, withdrawal{System: system, Reason: signedReason}, byTheirOwnWord)
+	defer m.member.DB.Lock(ownLock(s.Nonce))()
+	info, err := m.end(ctx, id, withdrawal{System: system, Reason: signedReason}, withoutWitness)
 	if !exchange.Is(err, exchange.NotFound) {
 		return info, err
 	}
-	if err := m.party.Mark(ctx, lifecycle.Mark{Topic: takenBackTopic, ID: ledger.ID(own)}); err != nil {
+	if err := m.member.Mark(ctx, lifecycle.Mark{Topic: takenBackTopic, ID: ledger.ID(own)}); err != nil {
 		return info, err
 	}
 	if err := m.withdrawals.Put(takenBackKey(id), withdrawal{System: system, Reason: signedReason}); err != nil {
@@ -113,8 +113,8 @@ func (m *Manager) WithdrawSigned(ctx context.Context, system, id string, s excha
 		Hint: "if the consent was signed less than a day ago, withdraw it at the other department too"}
 }
 
-// byTheirOwnWord lets a withdrawal pass for which the person needs nobody's word.
-func byTheirOwnWord(exchange.AuthorityInfo) error { return nil }
+// withoutWitness lets a withdrawal pass for which the person needs nobody's word.
+func withoutWitness(exchange.AuthorityInfo) error { return nil }
 
 // ownLock is held while a consent that its subject has signed is registered or taken back.
 func ownLock(nonce string) string { return "own\x00" + nonce }
@@ -138,7 +138,7 @@ const signedReason = "subject-key"
 // sameOwn refuses a form that comes with the signature of another consent, which is registered: the
 // answer would be how that one stands.
 func (m *Manager) sameOwn(id ledger.ID, f exchange.ConsentForm, law profile.Profile) error {
-	record, err := authority.FromConsent(id, m.party.Self, f, law, f.NotBefore) // it may have ended since
+	record, err := authority.FromConsent(id, m.member.Self, f, law, f.NotBefore) // it may have ended since
 	if err != nil {
 		return badSignature("broker.Register", err.Error(), err)
 	}
@@ -156,7 +156,7 @@ func (m *Manager) ownSalt(id ledger.ID, record []byte) (gm.Digest, error) {
 	before, known, err := m.authorities.Get([]byte(id.String()))
 	switch {
 	case err != nil || !known:
-		return party.Nonce(), err
+		return local.Nonce(), err
 	case !bytes.Equal(before.Record, record):
 		return gm.Digest{}, badSignature("broker.Register", "this nonce was used for another consent", nil)
 	}

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
@@ -19,17 +19,17 @@ type ownForm struct {
 func (m *Manager) RegisterOwn(ctx context.Context, id ledger.ID, c exchange.Covered,
 	o authority.OwnRequest) (exchange.AuthorityInfo, error) {
 	const op = "consent.RegisterOwn"
-	if fact, err := m.party.Fact(ctx, ledger.FactAuthority, id.String()); err != nil {
+	if fact, err := m.member.Fact(ctx, ledger.FactAuthority, id.String()); err != nil {
 		return exchange.AuthorityInfo{}, err
 	} else if fact != nil {
 		return m.ledgerStatus(ctx, id.String())
 	}
 	return m.register(ctx, op, "own request\x00"+id.String(), ownForm{c, o}, c, func(ledger.ID) (registered, error) {
-		law, err := m.party.Law(ctx)
+		law, err := m.member.Law(ctx)
 		if err != nil {
 			return registered{}, err
 		}
-		record, err := authority.FromOwnRequest(id, m.party.Self, c, o, law, m.party.Clock())
+		record, err := authority.FromOwnRequest(id, m.member.Self, c, o, law, m.member.Clock())
 		if err != nil {
 			return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op,
 				Msg: err.Error(), Hint: "check the identifiers and the dates", Err: err}
@@ -40,14 +40,14 @@ func (m *Manager) RegisterOwn(ctx context.Context, id ledger.ID, c exchange.Cove
 
 // CheckPeople adds to a holder's facts what no ledger has: whether the proof of a person's own request is valid, and
 // whether whoever acted in the subject's place may do so now.
-func (m *Manager) CheckPeople(ctx context.Context, r *grounds.Reading) error {
+func (m *Manager) CheckPeople(ctx context.Context, r *decision.Reading) error {
 	if own := r.Record.Request; own != nil && own.Proof != nil && m.VerifyProof != nil {
 		err := m.VerifyProof(ctx, r.Record)
 		if exchange.Is(err, exchange.Unavailable) {
 			return err
 		}
 		if err != nil {
-			m.party.Log.Info("rejected a person's proof", "requester", string(r.Facts.Requester), "err", err)
+			m.member.Log.Info("rejected a person's proof", "requester", string(r.Facts.Requester), "err", err)
 		}
 		r.Facts.Own.Proven = err == nil
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -19,8 +19,8 @@ func (m *Manager) checkParams(ctx context.Context, op string, c exchange.Covered
 		items = append(items, v.Item)
 	}
 	var bad *exchange.Error
-	if err := m.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		held := m.party.Reader.Holdings(v, c.Provider)
+	if err := m.member.Ledger.Read(ctx, func(v *ledger.View) error {
+		held := m.member.Reader.Holdings(v, c.Provider)
 		for _, name := range items {
 			item, _ := held.Item(name)
 			item.Item = name
@@ -32,7 +32,7 @@ func (m *Manager) checkParams(ctx context.Context, op string, c exchange.Covered
 		}
 		return nil
 	}); err != nil {
-		return party.LedgerError(op, err)
+		return local.LedgerError(op, err)
 	}
 	if bad != nil {
 		return bad

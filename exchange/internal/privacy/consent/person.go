@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
@@ -38,24 +38,24 @@ func (m *Manager) GivenBy(ctx context.Context, who exchange.Subject, limit int) 
 // erased, had another legal basis, or named a record that the ledger does not commit to.
 func (m *Manager) ReliedOn(ctx context.Context, who exchange.Subject, index uint64) (r authority.Record, ok bool,
 	err error) {
-	_, entry, err := m.party.EntryAt(index)
+	_, entry, err := m.member.EntryAt(index)
 	if err != nil {
 		return r, false, err
 	}
-	body, gap, err := m.party.BodyOf(entry)
+	body, gap, err := m.member.BodyOf(entry)
 	if err != nil || gap != "" {
 		return r, false, err
 	}
-	q, err := party.ReadUnverified(body.Request)
+	q, err := local.ReadUnverified(body.Request)
 	if err != nil || q.Authority == nil {
 		return r, false, nil
 	}
-	f, err := m.party.Fact(ctx, ledger.FactAuthority, q.Authority.Key)
+	f, err := m.member.Fact(ctx, ledger.FactAuthority, q.Authority.Key)
 	if err != nil || f == nil {
 		return r, false, err
 	}
 	shown := authority.Opening{Record: q.Authority.Record, Salt: q.Authority.Salt}
-	if !slices.Contains(append(f.Wider(), f.Commitment), shown.Commitment(m.party.Engine)) {
+	if !slices.Contains(append(f.Wider(), f.Commitment), shown.Commitment(m.member.Engine)) {
 		return r, false, nil
 	}
 	r, err = authority.Decode(shown.Record)

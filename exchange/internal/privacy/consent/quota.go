@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -66,7 +66,7 @@ func (w work) share(records ledger.Quota) ledger.Quota {
 }
 
 // unitQuota returns the counter of a kind of work by units, and the quota of each.
-func (m *Manager) unitQuota(w work) (*party.DailyQuota, ledger.Quota) {
+func (m *Manager) unitQuota(w work) (*local.DailyQuota, ledger.Quota) {
 	counter, q := &m.UnitQuota, ledger.Quota{Name: "unit-case-bases", Limit: maxUnitCounter}
 	if w == bulkWork {
 		counter, q = &m.unitBulk, ledger.Quota{Name: "unit-bulk-bases", Limit: maxUnitBulk}
@@ -78,17 +78,17 @@ func (m *Manager) unitQuota(w work) (*party.DailyQuota, ledger.Quota) {
 func (m *Manager) admit(ctx context.Context, op string, w work, c exchange.Covered) error {
 	var records, emergencies ledger.Quota
 	var noEmergency bool
-	err := m.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		records = v.Records(m.party.Self)
+	err := m.member.Ledger.Read(ctx, func(v *ledger.View) error {
+		records = v.Records(m.member.Self)
 		if w == emergencyWork {
-			emergencies, noEmergency = v.Exceeded(m.party.Self,
-				&ledger.FactChange{Type: ledger.FactEmergency, Provider: c.Provider, Grantee: m.party.Self})
+			emergencies, noEmergency = v.Exceeded(m.member.Self,
+				&ledger.FactChange{Type: ledger.FactEmergency, Provider: c.Provider, Grantee: m.member.Self})
 		}
 		return nil
 	})
 	switch {
 	case err != nil:
-		return party.LedgerError(op, err)
+		return local.LedgerError(op, err)
 	case noEmergency:
 		return quotaError(op, emergencies)
 	}
@@ -103,7 +103,7 @@ func (m *Manager) take(op string, w work, unit exchange.Unit, records ledger.Quo
 		return nil
 	}
 	counter, q := m.unitQuota(w)
-	if !counter.TakeUpTo(q.Limit, string(unit), m.party.Clock()) {
+	if !counter.TakeUpTo(q.Limit, string(unit), m.member.Clock()) {
 		q.Of = string(unit)
 		q.Used = q.Limit
 		return quotaError(op, q)
@@ -114,9 +114,9 @@ func (m *Manager) take(op string, w work, unit exchange.Unit, records ledger.Quo
 // mayRecord refuses the case of a registration that was admitted, if even an emergency's would not fit.
 func (m *Manager) mayRecord(ctx context.Context, op string) error {
 	var records ledger.Quota
-	err := m.party.Ledger.Read(ctx, func(v *ledger.View) error { records = v.Records(m.party.Self); return nil })
+	err := m.member.Ledger.Read(ctx, func(v *ledger.View) error { records = v.Records(m.member.Self); return nil })
 	if err != nil {
-		return party.LedgerError(op, err)
+		return local.LedgerError(op, err)
 	}
 	return m.take(op, emergencyWork, "", records)
 }
@@ -145,17 +145,17 @@ func quotaError(op string, q ledger.Quota) error {
 // Quotas returns the department's use of each of its quotas. Of one for each unit or pair it returns the fullest.
 func (m *Manager) Quotas(ctx context.Context) (list []ledger.Quota, err error) {
 	var records ledger.Quota
-	err = m.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		records = v.Records(m.party.Self)
-		list = v.Quotas(m.party.Self)
+	err = m.member.Ledger.Read(ctx, func(v *ledger.View) error {
+		records = v.Records(m.member.Self)
+		list = v.Quotas(m.member.Self)
 		return nil
 	})
 	if err != nil {
-		return nil, party.LedgerError("consent.Quotas", err)
+		return nil, local.LedgerError("consent.Quotas", err)
 	}
 	for _, w := range []work{bulkWork, counterWork} {
 		counter, unit := m.unitQuota(w)
-		unit.Of, unit.Used = counter.Most(m.party.Clock())
+		unit.Of, unit.Used = counter.Most(m.member.Clock())
 		list = append(list, w.share(records), unit)
 	}
 	return list, nil

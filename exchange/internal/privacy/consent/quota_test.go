@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -21,7 +21,7 @@ type day struct {
 
 func newDay(t *testing.T, limit int) *day {
 	now := time.Now()
-	m := &Manager{party: &party.Party{Config: party.Config{Clock: func() time.Time { return now }}}}
+	m := &Manager{member: &local.Member{Config: local.Config{Clock: func() time.Time { return now }}}}
 	return &day{t, m, ledger.Quota{Limit: limit}}
 }
 

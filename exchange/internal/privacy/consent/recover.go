@@ -6,8 +6,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -32,30 +32,30 @@ func holds(authorities records.Table[authorityRecord], e gm.Engine, id string, c
 // fact returns the ledger's fact about a legal basis, or nil. A node that is behind, as after a restore, catches up
 // before it concludes that there is none.
 func (m *Manager) fact(ctx context.Context, id string) (*ledger.Fact, error) {
-	f, err := m.party.Fact(ctx, ledger.FactAuthority, id)
-	if err == nil && f == nil && m.party.CatchUp != nil {
-		if err := m.party.CatchUp(ctx); err != nil {
+	f, err := m.member.Fact(ctx, ledger.FactAuthority, id)
+	if err == nil && f == nil && m.member.CatchUp != nil {
+		if err := m.member.CatchUp(ctx); err != nil {
 			return nil, err
 		}
-		f, err = m.party.Fact(ctx, ledger.FactAuthority, id)
+		f, err = m.member.Fact(ctx, ledger.FactAuthority, id)
 	}
-	return f, party.LedgerError("broker.Authority", err)
+	return f, local.LedgerError("broker.Authority", err)
 }
 
 // lost reports whether f is a legal basis of this department whose current version this node cannot open. That happens
 // after a restore. While the provider may still return it, the error is Unavailable.
 func (m *Manager) lost(ctx context.Context, id string, f *ledger.Fact) (bool, error) {
-	if f == nil || f.Grantee != m.party.Self {
+	if f == nil || f.Grantee != m.member.Self {
 		return false, nil
 	}
-	held, err := holds(m.authorities, m.party.Engine, id, f.Commitment)
+	held, err := holds(m.authorities, m.member.Engine, id, f.Commitment)
 	if err != nil || held {
 		return false, err
 	}
 	if err := m.cfg.AwaitRecovery(ctx, f.Provider); err != nil {
 		return false, err
 	}
-	held, err = holds(m.authorities, m.party.Engine, id, f.Commitment)
+	held, err = holds(m.authorities, m.member.Engine, id, f.Commitment)
 	return !held && err == nil, err
 }
 
@@ -64,17 +64,17 @@ func (m *Manager) RefuseLost(ctx context.Context, op, id string) error {
 	if id == "" {
 		return nil
 	}
-	f, err := m.party.Fact(ctx, ledger.FactAuthority, id)
+	f, err := m.member.Fact(ctx, ledger.FactAuthority, id)
 	if err == nil && f == nil { // recovery first catches up
 		if err := m.cfg.AwaitRecovery(ctx, ""); err != nil {
 			return err
 		}
-		f, err = m.party.Fact(ctx, ledger.FactAuthority, id)
+		f, err = m.member.Fact(ctx, ledger.FactAuthority, id)
 	}
 	if err != nil {
-		return party.LedgerError(op, err)
+		return local.LedgerError(op, err)
 	}
-	if f != nil && f.Active && f.Grantee == m.party.Self && f.Left() == 0 {
+	if f != nil && f.Active && f.Grantee == m.member.Self && f.Left() == 0 {
 		if err := m.refuseLostResponse(ctx, op, f); err != nil {
 			return err
 		}
@@ -124,19 +124,19 @@ func (m *Manager) Status(ctx context.Context, id string) (exchange.AuthorityInfo
 // Adopt restores what the detail of an access shows of this department's records: as requester the legal basis and
 // the case, as holder a pending confirmation.
 func (m *Manager) Adopt(ctx context.Context, access ledger.Entry, body ledger.Body) error {
-	q, err := party.ReadUnverified(body.Request)
+	q, err := local.ReadUnverified(body.Request)
 	if err != nil || q.Authority == nil {
 		return nil // the holder recorded a malformed request, or one without a legal basis
 	}
-	if access.Author == m.party.Self {
+	if access.Author == m.member.Self {
 		if slices.Equal(policy.Codes(body.Reasons), []exchange.Code{exchange.DenyUnconfirmed}) {
 			return m.RequestConfirmation(q, access.ID)
 		}
 		return nil
 	}
 	// The holder wrote the detail, so only this department's own signature vouches for the request in it.
-	key, ok := m.party.Signers(q.RequesterCert)
-	if !ok || party.OpenSigned(m.party.Engine, key.Public, grounds.DomainRequest, body.Request, &q) != nil {
+	key, ok := m.member.Signers(q.RequesterCert)
+	if !ok || local.OpenSigned(m.member.Engine, key.Public, decision.DomainRequest, body.Request, &q) != nil {
 		q.Operator.Unit = ""
 	} else if err := m.cfg.Notices.Recover(ctx, q, access); err != nil {
 		return err
@@ -147,10 +147,10 @@ func (m *Manager) Adopt(ctx context.Context, access ledger.Entry, body ledger.Bo
 	return m.adoptBasis(ctx, q, access.Access.Outcome != exchange.Refused)
 }
 
-func (m *Manager) adoptCase(ctx context.Context, q grounds.Request) error {
-	f, err := m.party.Fact(ctx, ledger.FactCase, q.Case.Key)
-	if err != nil || f == nil || f.Grantee != m.party.Self ||
-		f.Commitment != grounds.CaseCommitment(m.party.Engine, q.Case.Salt, q.Case.Case, q.Holder) {
+func (m *Manager) adoptCase(ctx context.Context, q decision.Request) error {
+	f, err := m.member.Fact(ctx, ledger.FactCase, q.Case.Key)
+	if err != nil || f == nil || f.Grantee != m.member.Self ||
+		f.Commitment != decision.CaseCommitment(m.member.Engine, q.Case.Salt, q.Case.Case, q.Holder) {
 		return err
 	}
 	names, err := m.caseNames(q.Case.Case, q.Holder, q.Subject)
@@ -158,20 +158,20 @@ func (m *Manager) adoptCase(ctx context.Context, q grounds.Request) error {
 		return err
 	}
 	name := names[0]
-	defer m.party.DB.Lock(string(name))()
+	defer m.member.DB.Lock(string(name))()
 	if _, known, err := m.cases.Get(name); known || err != nil {
 		return err
 	}
 	return m.cases.Put(name, caseRecord{Key: q.Case.Key, Salt: q.Case.Salt})
 }
 
-func (m *Manager) adoptBasis(ctx context.Context, q grounds.Request, responded bool) error {
+func (m *Manager) adoptBasis(ctx context.Context, q decision.Request, responded bool) error {
 	id := q.Authority.Key
-	f, err := m.party.Fact(ctx, ledger.FactAuthority, id)
-	if err != nil || f == nil || f.Grantee != m.party.Self {
+	f, err := m.member.Fact(ctx, ledger.FactAuthority, id)
+	if err != nil || f == nil || f.Grantee != m.member.Self {
 		return err
 	}
-	defer m.party.DB.Lock("withdraw\x00" + id)()
+	defer m.member.DB.Lock("withdraw\x00" + id)()
 	own, known, err := m.authorities.Get([]byte(id))
 	if err != nil {
 		return err
@@ -180,8 +180,8 @@ func (m *Manager) adoptBasis(ctx context.Context, q grounds.Request, responded b
 	versions := append(f.Wider(), f.Commitment)
 	opened := append([]authority.Opening{{Record: q.Authority.Record, Salt: q.Authority.Salt}}, q.Authority.Wider...)
 	for _, o := range slices.Backward(opened) {
-		c := o.Commitment(m.party.Engine)
-		if slices.Contains(versions, c) && (!known || own.find(m.party.Engine, c) < 0) {
+		c := o.Commitment(m.member.Engine)
+		if slices.Contains(versions, c) && (!known || own.find(m.member.Engine, c) < 0) {
 			missing = append(missing, o)
 		}
 	}
@@ -196,7 +196,7 @@ func (m *Manager) adoptBasis(ctx context.Context, q grounds.Request, responded b
 		}
 	}
 	own.Narrower = append(own.Narrower, missing...)
-	m.party.Log.Info("recovered a legal basis from its provider", "authority", id, "provider", string(f.Provider))
+	m.member.Log.Info("recovered a legal basis from its provider", "authority", id, "provider", string(f.Provider))
 	return m.authorities.Put([]byte(id), own)
 }
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 )
 
@@ -20,7 +20,7 @@ type refusal struct {
 // each purpose.
 func (m *Manager) refusalKeys(by exchange.Dept, of exchange.Refusal) (keys [][]byte, err error) {
 	for _, p := range of.Purposes {
-		d, err := m.party.Keys.LocalTag("refusal", []byte(string(by)+"\x00"+string(of.Provider)+"\x00"+string(p)+"\x00"+party.SubjectKey(of.Subject)))
+		d, err := m.member.Keys.LocalTag("refusal", []byte(string(by)+"\x00"+string(of.Provider)+"\x00"+string(p)+"\x00"+local.SubjectKey(of.Subject)))
 		if err != nil {
 			return nil, err
 		}
@@ -32,7 +32,7 @@ func (m *Manager) refusalKeys(by exchange.Dept, of exchange.Refusal) (keys [][]b
 // Refuse records that a person has refused this department a consent, and returns until when
 // it may not ask them again for any of these purposes.
 func (m *Manager) Refuse(ctx context.Context, system string, f exchange.Refusal) (time.Time, error) {
-	keys, err := m.refusalKeys(m.party.Self, f)
+	keys, err := m.refusalKeys(m.member.Self, f)
 	if err == nil {
 		err = m.silenced(ctx, system, f)
 	}
@@ -43,11 +43,11 @@ func (m *Manager) Refuse(ctx context.Context, system string, f exchange.Refusal)
 }
 
 func (m *Manager) keepRefusal(ctx context.Context, keys [][]byte, system string) (time.Time, error) {
-	law, err := m.party.Law(ctx)
+	law, err := m.member.Law(ctx)
 	if err != nil {
 		return time.Time{}, err
 	}
-	until := law.RefusalRests.From(m.party.Clock())
+	until := law.RefusalRests.From(m.member.Clock())
 	if err := m.markRefusals(ctx, keys, until.UnixMilli()); err != nil {
 		return time.Time{}, err
 	}
@@ -59,13 +59,13 @@ func (m *Manager) keepRefusal(ctx context.Context, keys [][]byte, system string)
 		}
 		kept = append(kept, c, m.refusals.Unset(markedKey(key)))
 	}
-	return until, m.party.DB.Commit(kept...)
+	return until, m.member.DB.Commit(kept...)
 }
 
 // Refused returns until when this department may not ask the person for one of the purposes;
 // the zero time when it may.
 func (m *Manager) Refused(ctx context.Context, system string, f exchange.Refusal) (until time.Time, err error) {
-	keys, err := m.refusalKeys(m.party.Self, f)
+	keys, err := m.refusalKeys(m.member.Self, f)
 	if err == nil {
 		until, err = m.refusedUnder(keys)
 	}
@@ -89,10 +89,10 @@ func (m *Manager) silenced(ctx context.Context, system string, f exchange.Refusa
 // that they agree after all. Nobody is asked for that: who has said no is left in peace, and whoever
 // claims this stands on record.
 func (m *Manager) Reconsider(ctx context.Context, system string, officer exchange.Operator, f exchange.Refusal) error {
-	if err := m.party.RequireOfficer(ctx, "broker.Reconsider", officer); err != nil {
+	if err := m.member.RequireOfficer(ctx, "broker.Reconsider", officer); err != nil {
 		return err
 	}
-	keys, err := m.refusalKeys(m.party.Self, f)
+	keys, err := m.refusalKeys(m.member.Self, f)
 	if err != nil {
 		return err
 	}
@@ -108,7 +108,7 @@ func (m *Manager) Reconsider(ctx context.Context, system string, officer exchang
 	for _, key := range keys {
 		gone = append(gone, m.refusals.Unset(key), m.refusals.Unset(markedKey(key)))
 	}
-	return m.party.DB.Commit(gone...)
+	return m.member.DB.Commit(gone...)
 }
 
 func (m *Manager) refusedUnder(keys [][]byte) (until time.Time, err error) {
@@ -120,7 +120,7 @@ func (m *Manager) refusedUnder(keys [][]byte) (until time.Time, err error) {
 		if err != nil {
 			return time.Time{}, err
 		}
-		if at := party.FromMillis(r.Until); at.After(m.party.Clock()) && at.After(until) {
+		if at := local.FromMillis(r.Until); at.After(m.member.Clock()) && at.After(until) {
 			until = at
 		}
 	}

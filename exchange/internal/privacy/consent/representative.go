@@ -46,9 +46,9 @@ func (m *Manager) Unblocked(ctx context.Context, subject, actor exchange.Subject
 	return m.CheckBlocks(ctx, subject, actor, onPaper)
 }
 
-// restsOnPaper reports whether only paper shows that a record's deputy may act by law. A mandate is the subject's own
+// dependsOnPaper reports whether only paper shows that a record's deputy may act by law. A mandate is the subject's own
 // choice, and the holder confirms a near relative.
-func restsOnPaper(r authority.Record) bool {
+func dependsOnPaper(r authority.Record) bool {
 	d := r.Collection.Deputy
 	return d != nil && d.Relationship == nil && d.Mandate == nil && r.Collection.Assurance != policy.Relative
 }
@@ -56,7 +56,7 @@ func restsOnPaper(r authority.Record) bool {
 // mayActUnder reports whether the person who has acted for a record's subject may do so now.
 func (m *Manager) mayActUnder(ctx context.Context, r authority.Record) (bool, error) {
 	actor, ref := r.Representative()
-	if restsOnPaper(r) {
+	if dependsOnPaper(r) {
 		return m.Unblocked(ctx, r.Subject, actor, true)
 	}
 	return m.MayAct(ctx, r.Subject, actor, ref)
@@ -97,7 +97,7 @@ func (m *Manager) confirmPaper(ctx context.Context, clerk exchange.Operator, sub
 
 // checkRelative is confirmPaper for the near relative of a child who has died. Any other needs no register.
 func (m *Manager) checkRelative(ctx context.Context, law profile.Profile, f exchange.DeceasedForm) error {
-	if policy.AgeOf(law, f.Subject, m.party.Clock()) == policy.Adult {
+	if policy.AgeOf(law, f.Subject, m.member.Clock()) == policy.Adult {
 		return nil
 	}
 	_, err := m.confirmPaper(ctx, cmp.Or(f.Officers...), f.Subject, f.Relative.Subject, f.NotAfter)
@@ -144,15 +144,10 @@ func (m *Manager) prepareGiven(ctx context.Context, system string, r authority.R
 	return m.prepareRecord(r.ID, r)
 }
 
-// AdmitGuardian is AdmitGuardianFor without a clerk, in whose name a register could be asked.
-func (m *Manager) AdmitGuardian(ctx context.Context, subject, guardian exchange.Subject) error {
-	return m.AdmitGuardianFor(ctx, "", subject, guardian)
-}
-
-// AdmitGuardianFor checks and records a guardian's consent to a deposit, which has no legal basis on the ledger.
-func (m *Manager) AdmitGuardianFor(ctx context.Context, clerk exchange.Operator,
+// AdmitGuardian checks and records a guardian's consent to a deposit, which has no legal basis on the ledger.
+func (m *Manager) AdmitGuardian(ctx context.Context, clerk exchange.Operator,
 	subject, guardian exchange.Subject) error {
-	if _, err := m.confirmPaper(ctx, clerk, subject, guardian, m.party.Clock().Add(time.Hour)); err != nil {
+	if _, err := m.confirmPaper(ctx, clerk, subject, guardian, m.member.Clock().Add(time.Hour)); err != nil {
 		return err
 	}
 	return m.recordAct(ctx, "node", exchange.BasisConsent, subject, guardian)
@@ -161,6 +156,6 @@ func (m *Manager) AdmitGuardianFor(ctx context.Context, clerk exchange.Operator,
 // recordAct puts on both people's lists that one has given a legal basis for the other.
 func (m *Manager) recordAct(ctx context.Context, system string, basis exchange.BasisKind,
 	subject, actor exchange.Subject) error {
-	act := viewlog.Act{Kind: string(basis), At: m.party.Self}
+	act := viewlog.Act{Kind: string(basis), At: m.member.Self}
 	return viewlog.RecordAct(ctx, m.cfg.Views.RecordBounded, system, act, subject, actor)
 }

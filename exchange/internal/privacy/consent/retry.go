@@ -24,7 +24,7 @@ const (
 )
 
 func (m *Manager) newRetryTag(key, form gm.Digest) (retryTag, error) {
-	digest, err := m.party.Keys.LocalTag("registration entry", slices.Concat(key[:], form[:]))
+	digest, err := m.member.Keys.LocalTag("registration entry", slices.Concat(key[:], form[:]))
 	tag := retryTag(digest[:])
 	tag[0] = tag[0]&0x3f | 0x80 // the variant bits of a UUID
 	return tag, err
@@ -50,7 +50,7 @@ func (t retryTag) putInto(encoded []byte) ([]byte, error) {
 // of their scans.
 func (m *Manager) recoverRegistrations(ctx context.Context, from uint64) error {
 	var changes []records.Change
-	err := m.party.EachOwnEntry(ctx, from, func(_ ledger.Leaf, e ledger.Entry) error {
+	err := m.member.EachOwnEntry(ctx, from, func(_ ledger.Leaf, e ledger.Entry) error {
 		f := e.Fact
 		if f == nil || f.Type != ledger.FactAuthority || f.Action != ledger.Set || f.Replaces != 0 {
 			return nil
@@ -58,7 +58,7 @@ func (m *Manager) recoverRegistrations(ctx context.Context, from uint64) error {
 		stored, err := m.recoveredRegistration(e)
 		changes = append(changes, stored...)
 		if err == nil && len(changes) >= recoverAtOnce {
-			err = m.party.DB.Commit(changes...)
+			err = m.member.DB.Commit(changes...)
 			changes = nil
 		}
 		return err
@@ -66,12 +66,12 @@ func (m *Manager) recoverRegistrations(ctx context.Context, from uint64) error {
 	if err != nil || len(changes) == 0 {
 		return err
 	}
-	return m.party.DB.Commit(changes...)
+	return m.member.DB.Commit(changes...)
 }
 
 func (m *Manager) recoveredRegistration(e ledger.Entry) ([]records.Change, error) {
 	link, err := m.recoveredLink(e)
-	if err != nil || e.Fact.NotAfter <= m.party.Clock().Unix() {
+	if err != nil || e.Fact.NotAfter <= m.member.Clock().Unix() {
 		return link, err
 	}
 	encoded, err := e.Encode()
@@ -117,13 +117,13 @@ func (m *Manager) noteReplacement(tag retryTag, r registered) error {
 // has the ID of the lost one.
 func (m *Manager) endReplacement(ctx context.Context, id string, w withdrawal) error {
 	f, err := m.fact(ctx, id)
-	if err != nil || f == nil || f.Grantee != m.party.Self {
+	if err != nil || f == nil || f.Grantee != m.member.Self {
 		return err
 	}
-	if held, err := holds(m.authorities, m.party.Engine, id, f.Commitment); held || err != nil {
+	if held, err := holds(m.authorities, m.member.Engine, id, f.Commitment); held || err != nil {
 		return nil // a record that cannot be read must not stop its withdrawal
 	}
-	_, entry, err := m.party.EntryAt(f.Version - 1)
+	_, entry, err := m.member.EntryAt(f.Version - 1)
 	if err != nil {
 		return err
 	}
@@ -131,7 +131,7 @@ func (m *Manager) endReplacement(ctx context.Context, id string, w withdrawal) e
 	if err != nil || !restored || r.Key == id {
 		return err
 	}
-	if _, err := m.end(ctx, r.Key, w, byTheirOwnWord); !exchange.Is(err, exchange.NotFound) {
+	if _, err := m.end(ctx, r.Key, w, withoutWitness); !exchange.Is(err, exchange.NotFound) {
 		return err
 	}
 	return nil

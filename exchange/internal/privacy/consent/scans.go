@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
@@ -44,7 +44,7 @@ func (m *Manager) setLink(short shortTag, l scanLink) (records.Change, error) {
 // scanTags returns a person's tag of each hash.
 func (m *Manager) scanTags(who exchange.Subject, hashes []string) (tags []scanTag, _ error) {
 	for _, hash := range hashes {
-		d, err := m.party.Keys.LocalTag("consent-scan", []byte(party.SubjectKey(who)+"\x00"+strings.ToLower(hash)))
+		d, err := m.member.Keys.LocalTag("consent-scan", []byte(local.SubjectKey(who)+"\x00"+strings.ToLower(hash)))
 		if err != nil {
 			return nil, err
 		}
@@ -111,7 +111,7 @@ func (m *Manager) CheckScans(ctx context.Context, who exchange.Subject, hashes [
 	if len(links) == 0 {
 		return nil
 	}
-	if err := m.party.Sync(ctx); err != nil { // the holder may just have recorded a withdrawal
+	if err := m.member.Sync(ctx); err != nil { // the holder may just have recorded a withdrawal
 		return err
 	}
 	for _, l := range links {
@@ -175,17 +175,17 @@ func (m *Manager) isWithdrawn(ctx context.Context, l scanLink) (bool, error) {
 		return false, err
 	}
 	withdrawn := false
-	err = m.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	err = m.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		f := v.Fact(ledger.FactAuthority, id)
 		if f == nil {
 			return nil
 		}
 		narrowed := len(f.Wider())+len(own.Narrower) > 0
 		released := last.Released && last.Entry == f.Entry
-		withdrawn = narrowed || grounds.Heard(v, id) == exchange.Disowned || !f.Active && !released
+		withdrawn = narrowed || decision.Confirmation(v, id) == exchange.Disowned || !f.Active && !released
 		return nil
 	})
-	return withdrawn, party.LedgerError("consent.CheckScans", err)
+	return withdrawn, local.LedgerError("consent.CheckScans", err)
 }
 
 // forgetRelease notes that the person has withdrawn a consent which this department had released before.

@@ -25,7 +25,7 @@ const (
 
 // maskShort is its own inverse. It clears the four bits in which an ID has its version.
 func (m *Manager) maskShort(basis string, t shortTag) (shortTag, error) {
-	pad, err := m.party.Keys.LocalTag("scan-mask", []byte(basis))
+	pad, err := m.member.Keys.LocalTag("scan-mask", []byte(basis))
 	subtle.XORBytes(t[:], t[:], pad[:])
 	t[2] &= 0x0f
 	return t, err
@@ -54,13 +54,13 @@ func (m *Manager) MarkScans(ctx context.Context, r authority.Record) error {
 	if err != nil || len(tags) == 0 {
 		return err
 	}
-	if r.Grantee == m.party.Self {
+	if r.Grantee == m.member.Self {
 		tags = tags[1:]
 	}
 	for _, tag := range tags {
 		short := tag.short()
 		mark := lifecycle.Mark{Topic: scanTopic, ID: r.ID, Value: int64(binary.BigEndian.Uint32(short[:]))}
-		if err := m.party.Mark(ctx, mark); err != nil {
+		if err := m.member.Mark(ctx, mark); err != nil {
 			return err
 		}
 	}
@@ -80,7 +80,7 @@ func (m *Manager) WithdrawScans(ctx context.Context, who exchange.Subject, hashe
 		}
 	}
 	for _, tag := range tags {
-		if err := m.party.Mark(ctx, lifecycle.Mark{Topic: withdrawnScanTopic, ID: ledger.ID(tag)}); err != nil {
+		if err := m.member.Mark(ctx, lifecycle.Mark{Topic: withdrawnScanTopic, ID: ledger.ID(tag)}); err != nil {
 			return err
 		}
 	}
@@ -92,7 +92,7 @@ func (m *Manager) putLink(short shortTag, l scanLink) error {
 	if err != nil {
 		return err
 	}
-	return m.party.DB.Commit(link)
+	return m.member.DB.Commit(link)
 }
 
 // recoveredLink returns the change that stores the link in the entry of a registration, if it has one. An entry of

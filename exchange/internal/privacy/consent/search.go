@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -21,7 +21,7 @@ type given struct {
 }
 
 func (m *Manager) givenKey(s exchange.Subject) ([]byte, error) {
-	d, err := m.party.Keys.LocalTag("given", []byte(party.SubjectKey(s)))
+	d, err := m.member.Keys.LocalTag("given", []byte(local.SubjectKey(s)))
 	return d[:], err
 }
 
@@ -39,12 +39,12 @@ func (m *Manager) keepGiven(id ledger.ID, r authority.Record, with ...records.Ch
 	if err != nil {
 		return err
 	}
-	defer m.party.DB.Lock(string(key))()
+	defer m.member.DB.Lock(string(key))()
 	list, _, err := m.bySubject.Get(key)
 	if err != nil {
 		return err
 	}
-	past := m.party.Ledger.Past().Unix()
+	past := m.member.Ledger.Past().Unix()
 	list = slices.DeleteFunc(list, func(g given) bool { return g.ID == id || g.NotAfter <= past })
 	list = append(list, given{ID: id, NotAfter: r.NotAfter})
 	return m.bySubject.Put(key, list[max(0, len(list)-maxGiven):], append(links, with...)...)
@@ -101,7 +101,7 @@ func (m *Manager) seeker(ctx context.Context, q exchange.GivenSearch) (map[strin
 	}
 	switch q.Channel {
 	case "window":
-		return map[string]string{"consents": q.Channel, exchange.LookedBy: string(q.Officer)}, m.party.RequireOfficer(ctx, "broker.Given", q.Officer)
+		return map[string]string{"consents": q.Channel, exchange.LookedBy: string(q.Officer)}, m.member.RequireOfficer(ctx, "broker.Given", q.Officer)
 	case "authenticated":
 		if len(q.Evidence) == 0 {
 			return nil, bad("/evidence", "evidence of the person's login is missing",

@@ -7,7 +7,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
@@ -22,12 +22,12 @@ type Offer struct {
 // Offer looks up the rules for the parties, purposes and views of r. It decides nothing.
 func (m *Manager) Offer(ctx context.Context, r authority.Record) (Offer, error) {
 	o := Offer{Items: map[exchange.Item]bool{}, MaxReads: math.MaxUint32}
-	err := m.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		words, err := m.party.Reader.Words(v)
+	err := m.member.Ledger.Read(ctx, func(v *ledger.View) error {
+		vocabulary, err := m.member.Reader.Vocabulary(v)
 		if err != nil {
 			return err
 		}
-		for _, rule := range m.rulesUnder(v, words, r) {
+		for _, rule := range m.rulesUnder(v, vocabulary, r) {
 			o.Items[rule.Item] = true
 			if rule.Limits.PerCase > 0 {
 				o.MaxReads = min(o.MaxReads, rule.Limits.PerCase)
@@ -36,7 +36,7 @@ func (m *Manager) Offer(ctx context.Context, r authority.Record) (Offer, error) 
 		return nil
 	})
 	if err != nil {
-		return o, party.LedgerError("consent.Offer", err)
+		return o, local.LedgerError("consent.Offer", err)
 	}
 	o.Retain, err = m.keptFor(ctx, r)
 	return o, err
@@ -45,12 +45,12 @@ func (m *Manager) Offer(ctx context.Context, r authority.Record) (Offer, error) 
 // CheckSheet reports why the holder would not accept a consent that comes from a sheet. The caller checks the
 // witnesses, who may be another department's officers.
 func (m *Manager) CheckSheet(ctx context.Context, r authority.Record) error {
-	law, err := m.party.Law(ctx)
+	law, err := m.member.Law(ctx)
 	if err != nil {
 		return err
 	}
-	if err = r.Check(law, m.party.Clock()); err == nil {
-		err = r.CheckSheet(m.party.Engine)
+	if err = r.Check(law, m.member.Clock()); err == nil {
+		err = r.CheckSheet(m.member.Engine)
 	}
 	if err != nil {
 		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "consent.CheckSheet",
@@ -68,7 +68,7 @@ func (m *Manager) RegisterSheet(ctx context.Context, system string, unit exchang
 	id := ledger.ID(r.ID)
 	c := exchange.Covered{Provider: r.Provider, Subject: r.Subject, Case: r.Case, Purposes: r.Purposes, Unit: unit}
 	if own := r.Collection.Own; own != nil {
-		defer m.party.DB.Lock(ownLock(ledger.ID(own.Nonce).String()))()
+		defer m.member.DB.Lock(ownLock(ledger.ID(own.Nonce).String()))()
 	}
 	if err := m.regainSheet(ctx, r); err != nil {
 		return err
@@ -78,7 +78,7 @@ func (m *Manager) RegisterSheet(ctx context.Context, system string, unit exchang
 			if err := m.notTakenBack(id.String()); err != nil {
 				return registered{}, err
 			}
-			if fact, err := m.party.Fact(ctx, ledger.FactAuthority, id.String()); fact != nil || err != nil {
+			if fact, err := m.member.Fact(ctx, ledger.FactAuthority, id.String()); fact != nil || err != nil {
 				return registered{Key: id.String()}, err // its registration has expired; the record must stay as it is
 			}
 			if err := m.mayAsk(ctx, system, c); err != nil {
@@ -91,7 +91,7 @@ func (m *Manager) RegisterSheet(ctx context.Context, system string, unit exchang
 
 // sheetSalt derives a consent's salt from this department's keys, so that the consent alone restores its record.
 func (m *Manager) sheetSalt(id ledger.ID) (gm.Digest, error) {
-	return m.party.Keys.LocalTag("sheet-salt", id[:])
+	return m.member.Keys.LocalTag("sheet-salt", id[:])
 }
 
 // regainSheet stores a consent again that is on the ledger, and whose record a restore has lost. It opens a new
@@ -99,11 +99,11 @@ func (m *Manager) sheetSalt(id ledger.ID) (gm.Digest, error) {
 func (m *Manager) regainSheet(ctx context.Context, r authority.Record) error {
 	id := ledger.ID(r.ID)
 	key := []byte(id.String())
-	f, err := m.party.Fact(ctx, ledger.FactAuthority, id.String())
+	f, err := m.member.Fact(ctx, ledger.FactAuthority, id.String())
 	if err != nil || f == nil || !f.Active {
-		return party.LedgerError("consent.RegisterSheet", err)
+		return local.LedgerError("consent.RegisterSheet", err)
 	}
-	defer m.party.DB.Lock("withdraw\x00" + id.String())()
+	defer m.member.DB.Lock("withdraw\x00" + id.String())()
 	_, known, errStored := m.authorities.Get(key)
 	raw, errRecord := r.Encode()
 	salt, errSalt := m.sheetSalt(id)
@@ -111,7 +111,7 @@ func (m *Manager) regainSheet(ctx context.Context, r authority.Record) error {
 		return err
 	}
 	own := authorityRecord{Opening: authority.Opening{Record: raw, Salt: salt}}
-	if err := m.addMainLine(&own, f.Commitment); err != nil || own.find(m.party.Engine, f.Commitment) < 0 {
+	if err := m.addMainLine(&own, f.Commitment); err != nil || own.find(m.member.Engine, f.Commitment) < 0 {
 		return err
 	}
 	if err := m.OpenCase(ctx, r.Case, r.Provider, r.Subject); err != nil {
@@ -127,14 +127,14 @@ func (m *Manager) regainSheet(ctx context.Context, r authority.Record) error {
 // regainNarrowings stores again what is left of each consent whose sensitive line was withdrawn, from a ledger index
 // on.
 func (m *Manager) regainNarrowings(ctx context.Context, from uint64) error {
-	return m.party.EachOwnEntry(ctx, from, func(_ ledger.Leaf, e ledger.Entry) error {
+	return m.member.EachOwnEntry(ctx, from, func(_ ledger.Leaf, e ledger.Entry) error {
 		f := e.Fact
 		if f == nil || f.Type != ledger.FactAuthority || f.Action != ledger.Set || f.Replaces == 0 {
 			return nil
 		}
-		defer m.party.DB.Lock("withdraw\x00" + f.Key)()
+		defer m.member.DB.Lock("withdraw\x00" + f.Key)()
 		own, known, err := m.authorities.Get([]byte(f.Key))
-		if err != nil || !known || own.find(m.party.Engine, f.Commitment) >= 0 {
+		if err != nil || !known || own.find(m.member.Engine, f.Commitment) >= 0 {
 			return err
 		}
 		if err := m.addMainLine(&own, f.Commitment); err != nil {
@@ -159,7 +159,7 @@ func (m *Manager) addMainLine(own *authorityRecord, commitment gm.Digest) error 
 		return err
 	}
 	opening, err := m.narrowerOpening(raw)
-	if err == nil && opening.Commitment(m.party.Engine) == commitment {
+	if err == nil && opening.Commitment(m.member.Engine) == commitment {
 		own.Narrower = append(own.Narrower, opening)
 	}
 	return err

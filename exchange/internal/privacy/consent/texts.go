@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
@@ -33,8 +33,8 @@ func (m *Manager) Notice(ctx context.Context, system string, c exchange.Covered,
 			Msg:  "this node has no notice template of that name",
 			Hint: "omit the name for the built-in template, or see notices in node.yaml"}
 	}
-	r := authority.Record{Provider: c.Provider, Grantee: m.party.Self, Matter: c.Matter, Purposes: c.Purposes, Views: c.Views,
-		NotBefore: m.party.Clock().Unix(), NotAfter: c.NotAfter.Unix(), Params: c.Params}
+	r := authority.Record{Provider: c.Provider, Grantee: m.member.Self, Matter: c.Matter, Purposes: c.Purposes, Views: c.Views,
+		NotBefore: m.member.Clock().Unix(), NotAfter: c.NotAfter.Unix(), Params: c.Params}
 	r.Use = authority.UseOf(c)
 	if err := m.checkParams(ctx, "broker.Notice", c); err != nil {
 		return n, "", err
@@ -53,8 +53,8 @@ func (m *Manager) Notice(ctx context.Context, system string, c exchange.Covered,
 // catalogued refuses to ask a person about what the provider's catalogue does not have: it is misspelt,
 // and a consent to it opens nothing.
 func (m *Manager) catalogued(ctx context.Context, r authority.Record) error {
-	return m.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		held := m.party.Reader.Holdings(v, r.Provider)
+	return m.member.Ledger.Read(ctx, func(v *ledger.View) error {
+		held := m.member.Reader.Holdings(v, r.Provider)
 		for i, view := range r.Views {
 			item, known := held.Item(view.Item)
 			if !known || !slices.ContainsFunc(item.Fields, func(f exchange.CatalogueField) bool { return f.Name == view.View.Field }) {
@@ -69,13 +69,13 @@ func (m *Manager) catalogued(ctx context.Context, r authority.Record) error {
 // notTooMany refuses to ask a person for more reads than the provider's rules allow in a case: each
 // question on their consent would be denied, and they would have to come again.
 func (m *Manager) notTooMany(ctx context.Context, r authority.Record, reads uint32) error {
-	return m.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		words, err := m.party.Reader.Words(v)
+	return m.member.Ledger.Read(ctx, func(v *ledger.View) error {
+		vocabulary, err := m.member.Reader.Vocabulary(v)
 		if err != nil {
 			return nil // nothing is known of any rule, and the provider decides
 		}
 		most := map[exchange.Item]uint32{}
-		for _, rule := range m.rulesUnder(v, words, r) {
+		for _, rule := range m.rulesUnder(v, vocabulary, r) {
 			allowed := rule.Limits.PerCase
 			if allowed == 0 {
 				allowed = math.MaxUint32
@@ -128,15 +128,15 @@ func (m *Manager) PrintedReceipt(ctx context.Context, id string) (string, error)
 // keptFor returns the longest time for which the provider's rules let the grantee keep what it
 // gets under the record, as an ISO 8601 duration; "" where no rule opens anything.
 func (m *Manager) keptFor(ctx context.Context, r authority.Record) (retain string, err error) {
-	err = m.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		words, err := m.party.Reader.Words(v)
+	err = m.member.Ledger.Read(ctx, func(v *ledger.View) error {
+		vocabulary, err := m.member.Reader.Vocabulary(v)
 		if err != nil {
 			return nil // a person gets a receipt all the same
 		}
-		now := m.party.Clock()
-		for _, rule := range m.rulesUnder(v, words, r) {
+		now := m.member.Clock()
+		for _, rule := range m.rulesUnder(v, vocabulary, r) {
 			if slices.ContainsFunc(rule.Purposes, func(p exchange.Purpose) bool { return slices.Contains(r.Purposes, p) }) &&
-				party.AddPeriod(now, rule.Retain).After(party.AddPeriod(now, retain)) {
+				local.AddPeriod(now, rule.Retain).After(local.AddPeriod(now, retain)) {
 				retain = rule.Retain
 			}
 		}

@@ -14,7 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/event"
 	"xinqiao/exchange/internal/core/jobs"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/privacy/correction/disputed"
 	"xinqiao/ledger"
@@ -25,7 +25,7 @@ const domainCorrection = "xinqiao/correction/v1"
 
 // A Peer delivers a sealed Message to another department.
 type Peer interface {
-	Tell(ctx context.Context, to exchange.Dept, sealed []byte) error
+	SendCorrection(ctx context.Context, to exchange.Dept, sealed []byte) error
 }
 
 // An AnswerSearch lists the entries in which this department served a subject's item. It fails until the index has
@@ -34,7 +34,7 @@ type AnswerSearch func(s exchange.Subject, item exchange.Item, upTo ledger.ID) (
 
 // A Service handles one department's corrections, as holder and as requester. It is safe for concurrent use.
 type Service struct {
-	party       *party.Party
+	member      *local.Member
 	peer        Peer
 	answers     AnswerSearch
 	recovery    Recovery
@@ -47,13 +47,13 @@ type Service struct {
 }
 
 // New returns a Service and declares its tables.
-func New(p *party.Party, peer Peer, answers AnswerSearch, recovery Recovery, source disputed.Source) *Service {
+func New(p *local.Member, peer Peer, answers AnswerSearch, recovery Recovery, source disputed.Source) *Service {
 	unsent := records.NewPlain(p.DB, "unsaid", records.Empty(), records.UntilDone, records.Deleted)
 	return &Service{
-		party: p, peer: peer, answers: answers, recovery: recovery, disputed: disputed.New(p, source),
+		member: p, peer: peer, answers: answers, recovery: recovery, disputed: disputed.New(p, source),
 		corrections: records.NewTable[correction](p.DB, "correction", records.UntilDisposed, records.Deleted),
 		bySubject:   records.NewPlain(p.DB, "owncorrection", records.Empty(), records.UntilDisposed, records.Deleted),
-		unsent:      jobs.NewQueue(unsent, p.Clock, jobs.Options[struct{}]{Shuffle: true, Quiet: party.IsTransient}),
+		unsent:      jobs.NewQueue(unsent, p.Clock, jobs.Options[struct{}]{Shuffle: true, Quiet: local.IsTransient}),
 	}
 }
 
@@ -76,9 +76,9 @@ type Message struct {
 	Reason   string                   `cbor:"11,keyasint,omitempty"`
 }
 
-func (s *Service) commitWord(w Message) (gm.Digest, error) {
+func (s *Service) commitMessage(w Message) (gm.Digest, error) {
 	raw, err := canon.Marshal(w)
-	return gm.Commit(s.party.Engine, domainCorrection, w.Salt[:], raw), err
+	return gm.Commit(s.member.Engine, domainCorrection, w.Salt[:], raw), err
 }
 
 // correction is what this department keeps of one value, as its holder or as who got it.
@@ -122,8 +122,8 @@ func (c *correction) about() (entry ledger.ID, field exchange.Field) {
 	return entry, field
 }
 
-// unheard returns what this department still has to say to the other, and to whom.
-func (c *correction) unheard(self exchange.Dept) (to exchange.Dept, w *Message) {
+// pendingMessage returns what this department still has to say to the other, and to whom.
+func (c *correction) pendingMessage(self exchange.Dept) (to exchange.Dept, w *Message) {
 	if to, w = c.Holder, c.Filed; c.Holder == self {
 		to, w = c.Requester, c.Ruled
 	}
@@ -140,7 +140,7 @@ func (c *correction) spreads(self exchange.Dept) bool {
 
 // settled reports whether nothing is left to be said.
 func (c *correction) settled(self exchange.Dept) bool {
-	_, w := c.unheard(self)
+	_, w := c.pendingMessage(self)
 	return w == nil && (!c.spreads(self) || c.Searched >= c.Ruled.At+inFlight.Milliseconds() && len(c.Awaited) == 0 &&
 		!slices.ContainsFunc(c.Others, func(o rested) bool { return !o.Heard }))
 }
@@ -161,18 +161,18 @@ func (s *Service) correctionID(ctx context.Context, holder exchange.Dept, entry 
 // the next name that is free.
 func (s *Service) correctionIDs(ctx context.Context, holder exchange.Dept, entry ledger.ID,
 	field exchange.Field) (filed []ledger.ID, id ledger.ID, err error) {
-	about := append(append(party.BodyKey(holder, entry), 0), field...)
+	about := append(append(local.BodyKey(holder, entry), 0), field...)
 	for n := range 256 {
-		tag, err := s.party.Keys.LocalTag("correction", append(about, 0, byte(n)))
+		tag, err := s.member.Keys.LocalTag("correction", append(about, 0, byte(n)))
 		if err != nil {
 			return nil, id, err
 		}
 		id = ledger.ID(tag[:len(ledger.ID{})])
-		f, err := s.party.Fact(ctx, ledger.FactCorrection, id.String())
+		f, err := s.member.Fact(ctx, ledger.FactCorrection, id.String())
 		if err != nil || f == nil {
-			return filed, id, party.LedgerError("broker.Correct", err)
+			return filed, id, local.LedgerError("broker.Correct", err)
 		}
-		if f.Author == s.party.Self {
+		if f.Author == s.member.Self {
 			filed = append(filed, id)
 		}
 	}
@@ -185,7 +185,7 @@ func correctionLock(id ledger.ID) string { return "correction\x00" + string(id[:
 
 // changeCorrection has change change what is kept, and marks it as something to be said.
 func (s *Service) changeCorrection(id ledger.ID, change func(c *correction) error, events ...event.Draft) error {
-	defer s.party.DB.Lock(correctionLock(id))()
+	defer s.member.DB.Lock(correctionLock(id))()
 	c, _, err := s.corrections.Get(id[:])
 	if err != nil {
 		return err
@@ -195,7 +195,7 @@ func (s *Service) changeCorrection(id ledger.ID, change func(c *correction) erro
 	}
 	// Asked under the lock that an erasure takes as well: what is kept after it is gone by it.
 	if entry, _ := c.about(); !entry.IsZero() {
-		if err := s.party.RefuseErased("broker.Correct", c.Holder, entry); err != nil {
+		if err := s.member.RefuseErased("broker.Correct", c.Holder, entry); err != nil {
 			return err
 		}
 	}
@@ -207,7 +207,7 @@ func (s *Service) changeCorrection(id ledger.ID, change func(c *correction) erro
 	if c.IndexKey != nil {
 		changes = append(changes, s.bySubject.Set(c.IndexKey, struct{}{}))
 	}
-	return s.party.Journal.Commit(events, changes...)
+	return s.member.Journal.Commit(events, changes...)
 }
 
 // File asks a holder to correct a field that it served in an entry. The caller has validated the form against the
@@ -232,8 +232,8 @@ func (s *Service) file(ctx context.Context, system string, holder exchange.Dept,
 	if err != nil {
 		return none, err
 	}
-	said := Message{Suite: gm.Suite, Salt: party.Nonce(), ID: id, Entry: entry, Field: f.Field, State: exchange.CorrectionAsked,
-		At: s.party.Clock().UnixMilli(), Value: f.Value, Evidence: f.Evidence, Wish: f.Wish}
+	said := Message{Suite: gm.Suite, Salt: local.Nonce(), ID: id, Entry: entry, Field: f.Field, State: exchange.CorrectionAsked,
+		At: s.member.Clock().UnixMilli(), Value: f.Value, Evidence: f.Evidence, Wish: f.Wish}
 	err = s.changeCorrection(id, func(c *correction) error {
 		if w := c.Filed; w != nil {
 			if w.Value != f.Value || !slices.Equal(w.Evidence, f.Evidence) || w.Wish != f.Wish {
@@ -242,18 +242,18 @@ func (s *Service) file(ctx context.Context, system string, holder exchange.Dept,
 			}
 			return nil
 		}
-		c.Holder, c.Requester, c.Filed = holder, s.party.Self, &said
+		c.Holder, c.Requester, c.Filed = holder, s.member.Self, &said
 		c.Own = own
 		return s.putOn(c, id.String(), said, nil)
 	})
 	if err != nil {
 		return none, err
 	}
-	s.party.Crash("correction-before-append")
+	s.member.Crash("correction-before-append")
 	if err := s.enter(ctx, id); err != nil {
 		return none, err
 	}
-	s.party.Log.Info("correction filed", "system", system, "correction", id.String(), "holder", string(holder))
+	s.member.Log.Info("correction filed", "system", system, "correction", id.String(), "holder", string(holder))
 	return id, nil
 }
 
@@ -269,7 +269,7 @@ func (s *Service) Rule(ctx context.Context, system, name string, r exchange.Corr
 	if err != nil {
 		return none, err
 	}
-	if stands.Holder != s.party.Self {
+	if stands.Holder != s.member.Self {
 		return none, noCorrection()
 	}
 	err = s.changeCorrection(id, func(c *correction) error {
@@ -290,7 +290,7 @@ func (s *Service) Rule(ctx context.Context, system, name string, r exchange.Corr
 			}
 		}
 		c.Holder, c.Requester = stands.Holder, stands.Requester
-		c.Ruled = &Message{Suite: gm.Suite, Salt: party.Nonce(), ID: id, State: r.State, At: s.party.Clock().UnixMilli(), Reason: r.Reason}
+		c.Ruled = &Message{Suite: gm.Suite, Salt: local.Nonce(), ID: id, State: r.State, At: s.member.Clock().UnixMilli(), Reason: r.Reason}
 		c.Ruled.Entry, c.Ruled.Field = c.about()
 		key := ledger.NewID()
 		content, err := authority.Ruling{Suite: gm.Suite, Correction: id.String(), State: r.State}.Encode()
@@ -302,24 +302,24 @@ func (s *Service) Rule(ctx context.Context, system, name string, r exchange.Corr
 	if err != nil {
 		return none, err
 	}
-	s.party.Crash("ruling-before-append")
+	s.member.Crash("ruling-before-append")
 	if err := s.enter(ctx, id); err != nil {
 		return none, err
 	}
 	if err := s.publishRuling(ctx, id); err != nil {
 		return none, err
 	}
-	s.party.Log.Info("correction answered", "system", system, "correction", name, "state", string(r.State))
+	s.member.Log.Info("correction answered", "system", system, "correction", name, "state", string(r.State))
 	return s.Get(ctx, name)
 }
 
 // putOn prepares the entry by which this department says w on the ledger.
 func (s *Service) putOn(c *correction, key string, w Message, content []byte) error {
-	commitment, err := s.commitWord(w)
+	commitment, err := s.commitMessage(w)
 	if err != nil {
 		return err
 	}
-	c.Fact, err = s.party.EncodedFactEntry(ledger.FactChange{Type: ledger.FactCorrection, Key: key, Action: ledger.Set, Provider: c.Holder, Grantee: c.Requester,
+	c.Fact, err = s.member.EncodedFactEntry(ledger.FactChange{Type: ledger.FactCorrection, Key: key, Action: ledger.Set, Provider: c.Holder, Grantee: c.Requester,
 		Content: content, Commitment: commitment})
 	return err
 }
@@ -335,11 +335,11 @@ func (s *Service) enter(ctx context.Context, id ledger.ID) error {
 	if err != nil {
 		return err
 	}
-	f, err := s.party.Fact(ctx, ledger.FactCorrection, entry.Fact.Key)
+	f, err := s.member.Fact(ctx, ledger.FactCorrection, entry.Fact.Key)
 	if err != nil || f != nil && f.Author == entry.Author && f.Entry == entry.ID { // another's may have the same key
 		return err
 	}
-	err = s.party.Append(ctx, "broker.Correct", entry)
+	err = s.member.Append(ctx, "broker.Correct", entry)
 	if exchange.Is(err, exchange.Conflict) {
 		return errors.Join(err, s.unsay(id, c.Fact))
 	}
@@ -349,12 +349,12 @@ func (s *Service) enter(ctx context.Context, id ledger.ID) error {
 // unsay takes back what this department was about to say with the fact, so that it can be
 // said again.
 func (s *Service) unsay(id ledger.ID, fact []byte) error {
-	defer s.party.DB.Lock(correctionLock(id))()
+	defer s.member.DB.Lock(correctionLock(id))()
 	c, known, err := s.corrections.Get(id[:])
 	if err != nil || !known || !bytes.Equal(c.Fact, fact) {
 		return err
 	}
-	if c.Fact = nil; c.Holder == s.party.Self {
+	if c.Fact = nil; c.Holder == s.member.Self {
 		c.Ruled = nil
 	} else {
 		c.Filed = nil

@@ -12,13 +12,13 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/jobs"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
 const (
-	// sayEvery bounds how long another department waits for a word about a value.
-	sayEvery = time.Second
+	// deliverEvery bounds how long another department waits for a word about a value.
+	deliverEvery = time.Second
 	// inFlight is how long after a correction an answer may still arrive that was made
 	// before it: a request lives five minutes, and so does the release of its answer.
 	inFlight = 15 * time.Minute
@@ -29,21 +29,21 @@ const (
 	voidBefore = 24 * time.Hour
 )
 
-// wordContext binds a sealed word to who speaks and who hears.
-func wordContext(from, to exchange.Dept) []byte {
+// messageContext binds a sealed word to who speaks and who hears.
+func messageContext(from, to exchange.Dept) []byte {
 	return gm.Preimage(domainCorrection, []byte(string(from)+"\x00"+string(to)))
 }
 
 // DeliverLoop says to other departments what this one has to say about values, until ctx
 // ends. What is not heard is said again.
 func (s *Service) DeliverLoop(ctx context.Context) {
-	s.unsent.Every(ctx, s.party.Log, sayEvery, "failed to deliver correction messages", s.DeliverPending)
+	s.unsent.Every(ctx, s.member.Log, deliverEvery, "failed to deliver correction messages", s.DeliverPending)
 }
 
 // VoidLoop answers corrections whose detail never comes, until ctx ends: nobody can look into
 // them, and a department that only asks on the ledger would make this one late.
 func (s *Service) VoidLoop(ctx context.Context) {
-	jobs.Every(ctx, s.party.Log, voidEvery, "failed to void corrections without a detail", s.VoidIncomplete)
+	jobs.Every(ctx, s.member.Log, voidEvery, "failed to void corrections without a detail", s.VoidIncomplete)
 }
 
 // VoidIncomplete voids the requests that are nearly overdue and whose detail has not arrived.
@@ -51,7 +51,7 @@ func (s *Service) VoidIncomplete(ctx context.Context) error {
 	list, err := s.unanswered(ctx)
 	errs := []error{err}
 	for _, stands := range list {
-		if stands.Holder != s.party.Self || stands.State != exchange.CorrectionAsked || s.party.Clock().Add(voidBefore).Before(stands.Due) {
+		if stands.Holder != s.member.Self || stands.State != exchange.CorrectionAsked || s.member.Clock().Add(voidBefore).Before(stands.Due) {
 			continue
 		}
 		id, err := ledger.ParseID(stands.ID)
@@ -75,13 +75,13 @@ func (s *Service) DeliverPending(ctx context.Context) error {
 		if err := s.reclaim(ctx, ledger.ID(job.Key), away); err != nil {
 			return err
 		}
-		return s.say(ctx, ledger.ID(job.Key), away)
+		return s.deliverPending(ctx, ledger.ID(job.Key), away)
 	})
 }
 
-// say does what is left to do about one correction. Who asked for it and who else has the
+// deliverPending does what is left to do about one correction. Who asked for it and who else has the
 // value are told each for itself: none can keep the others from hearing.
-func (s *Service) say(ctx context.Context, id ledger.ID, away map[exchange.Dept]bool) error {
+func (s *Service) deliverPending(ctx context.Context, id ledger.ID, away map[exchange.Dept]bool) error {
 	if err := s.enter(ctx, id); err != nil { // the node may have stopped in between
 		return err
 	}
@@ -89,13 +89,13 @@ func (s *Service) say(ctx context.Context, id ledger.ID, away map[exchange.Dept]
 	if err != nil {
 		return err
 	}
-	if to, w := c.unheard(s.party.Self); w != nil && s.tell(ctx, to, *w, away) {
+	if to, w := c.pendingMessage(s.member.Self); w != nil && s.send(ctx, to, *w, away) {
 		if err := s.note(id, func(c *correction) { c.Heard = true }); err != nil {
 			return err
 		}
 	}
-	if c.spreads(s.party.Self) {
-		if err := s.tellOthers(ctx, id, c, away); err != nil {
+	if c.spreads(s.member.Self) {
+		if err := s.notifyOthers(ctx, id, c, away); err != nil {
 			return err
 		}
 	}
@@ -104,7 +104,7 @@ func (s *Service) say(ctx context.Context, id ledger.ID, away map[exchange.Dept]
 
 // note notes what was heard, unless the correction was erased meanwhile.
 func (s *Service) note(id ledger.ID, heard func(c *correction)) error {
-	defer s.party.DB.Lock(correctionLock(id))()
+	defer s.member.DB.Lock(correctionLock(id))()
 	c, known, err := s.corrections.Get(id[:])
 	if err != nil || !known {
 		return err
@@ -115,57 +115,57 @@ func (s *Service) note(id ledger.ID, heard func(c *correction)) error {
 
 // rest looks no more at a correction about which nothing is left to be said.
 func (s *Service) rest(id ledger.ID) error {
-	defer s.party.DB.Lock(correctionLock(id))()
+	defer s.member.DB.Lock(correctionLock(id))()
 	c, known, err := s.corrections.Get(id[:])
-	if err != nil || known && !c.settled(s.party.Self) {
+	if err != nil || known && !c.settled(s.member.Self) {
 		return err
 	}
-	if c.Own && c.Holder != s.party.Self {
+	if c.Own && c.Holder != s.member.Self {
 		return s.dropCorrection(id, c)
 	}
-	return s.party.DB.Commit(s.unsent.Done(id[:]))
+	return s.member.DB.Commit(s.unsent.Done(id[:]))
 }
 
-// tell says w to another department and reports whether it need not be said again: it was
+// send says w to another department and reports whether it need not be said again: it was
 // heard, or refused for good. Whatever else goes wrong is that department's matter alone: it
 // is put into away, and has its next turn when the others have had theirs.
-func (s *Service) tell(ctx context.Context, to exchange.Dept, w Message, away map[exchange.Dept]bool) (heard bool) {
+func (s *Service) send(ctx context.Context, to exchange.Dept, w Message, away map[exchange.Dept]bool) (heard bool) {
 	if away[to] {
 		return false
 	}
 	sealed, err := s.Seal(ctx, to, w)
 	if err == nil {
-		err = s.peer.Tell(ctx, to, sealed)
+		err = s.peer.SendCorrection(ctx, to, sealed)
 		heard = err == nil || exchange.Is(err, exchange.Invalid) || exchange.Is(err, exchange.Expired)
 	}
 	away[to] = !heard
-	if err != nil && !party.IsTransient(err) {
-		s.party.Log.Warn("failed to deliver a correction message", "to", string(to), "again", !heard, "err", err)
+	if err != nil && !local.IsTransient(err) {
+		s.member.Log.Warn("failed to deliver a correction message", "to", string(to), "again", !heard, "err", err)
 	}
 	return heard
 }
 
 // Seal signs w and seals it to another department.
 func (s *Service) Seal(ctx context.Context, to exchange.Dept, w Message) ([]byte, error) {
-	r, err := s.party.ActiveRecipient(ctx, "broker.Correct", to)
+	r, err := s.member.ActiveRecipient(ctx, "broker.Correct", to)
 	if err != nil {
 		return nil, err
 	}
-	_, key, err := s.party.Signer("broker.Correct")
+	_, key, err := s.member.Signer("broker.Correct")
 	if err != nil {
 		return nil, err
 	}
-	msg, err := party.Sign(key, domainCorrection, w)
+	msg, err := local.Sign(key, domainCorrection, w)
 	if err != nil {
 		return nil, err
 	}
-	return envelope.Seal(s.party.Engine, rand.Reader, wordContext(s.party.Self, to), msg, r)
+	return envelope.Seal(s.member.Engine, rand.Reader, messageContext(s.member.Self, to), msg, r)
 }
 
-// tellOthers tells every department whose answers rested on a value that was corrected
+// notifyOthers tells every department whose answers rested on a value that was corrected
 // since, of its own answer alone. None learns of another, nor what the value is now.
-func (s *Service) tellOthers(ctx context.Context, id ledger.ID, c correction, away map[exchange.Dept]bool) error {
-	now, last := s.party.Clock().UnixMilli(), c.Ruled.At+inFlight.Milliseconds()
+func (s *Service) notifyOthers(ctx context.Context, id ledger.ID, c correction, away map[exchange.Dept]bool) error {
+	now, last := s.member.Clock().UnixMilli(), c.Ruled.At+inFlight.Milliseconds()
 	missing, err := s.recovery.Missing(ctx)
 	if err != nil {
 		return err
@@ -188,7 +188,7 @@ func (s *Service) tellOthers(ctx context.Context, id ledger.ID, c correction, aw
 	}
 	for _, i := range jobs.RandomOrder(len(c.Others)) {
 		o := c.Others[i]
-		if o.Heard || !s.tell(ctx, o.Requester, Message{Suite: gm.Suite, Salt: party.Nonce(), Entry: o.Entry, Field: c.Ruled.Field, State: exchange.CorrectionDone,
+		if o.Heard || !s.send(ctx, o.Requester, Message{Suite: gm.Suite, Salt: local.Nonce(), Entry: o.Entry, Field: c.Ruled.Field, State: exchange.CorrectionDone,
 			At: c.Ruled.At}, away) {
 			continue
 		}
@@ -212,11 +212,11 @@ func (s *Service) restedOn(ctx context.Context, c correction) ([]rested, error) 
 		}
 		upTo = fact.ID
 	}
-	_, entry, err := s.party.Access(c.Holder, c.Filed.Entry)
+	_, entry, err := s.member.Access(c.Holder, c.Filed.Entry)
 	if err != nil {
 		return nil, err
 	}
-	body, gap, err := s.party.BodyOf(entry)
+	body, gap, err := s.member.BodyOf(entry)
 	if err != nil || gap != "" {
 		return c.Others, err
 	}
@@ -224,7 +224,7 @@ func (s *Service) restedOn(ctx context.Context, c correction) ([]rested, error) 
 	if err != nil {
 		return nil, err
 	}
-	item, err := s.party.Item(ctx, s.party.Self, body.Item)
+	item, err := s.member.Item(ctx, s.member.Self, body.Item)
 	if err != nil {
 		return nil, err
 	}
@@ -247,11 +247,11 @@ func (s *Service) restedOn(ctx context.Context, c correction) ([]rested, error) 
 // gave returns to whom this department has answered about the field, and when it opened its
 // source; nobody when it did not. A department that only carried a person's own request has kept no value.
 func (s *Service) gave(id ledger.ID, field exchange.Field, isList bool) (to exchange.Dept, at int64, err error) {
-	leaf, e, err := s.party.Access(s.party.Self, id)
+	leaf, e, err := s.member.Access(s.member.Self, id)
 	if err != nil || leaf.Result != ledger.Committed {
 		return "", 0, err
 	}
-	body, gap, err := s.party.BodyOf(e)
+	body, gap, err := s.member.BodyOf(e)
 	if err != nil || gap != "" || !Disputable(e.Access, body, field, isList) || OwnRequest(body) != nil {
 		return "", 0, err
 	}
@@ -279,39 +279,39 @@ func (s *Service) Receive(ctx context.Context, from exchange.Dept, sealed []byte
 	refuse := func(msg string, err error) error {
 		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeBinding, Op: "broker.Hear", Msg: msg, Err: err}
 	}
-	msg, err := s.party.Unseal(wordContext(from, s.party.Self), sealed)
+	msg, err := s.member.Unseal(messageContext(from, s.member.Self), sealed)
 	if err != nil {
 		return refuse("cannot decrypt the correction message", err)
 	}
-	who, err := s.party.Member(ctx, from)
+	who, err := s.member.Member(ctx, from)
 	if err != nil {
-		return party.LedgerError("broker.Hear", err)
+		return local.LedgerError("broker.Hear", err)
 	}
 	var w Message
-	if _, err := s.party.VerifyMessage(who, from, domainCorrection, msg, &w, s.party.Clock()); err != nil {
+	if _, err := s.member.VerifyMessage(who, from, domainCorrection, msg, &w, s.member.Clock()); err != nil {
 		return &exchange.Error{Kind: exchange.Forged, Code: exchange.CodeSignature, Op: "broker.Hear",
 			Msg: "the signature is invalid", Err: err}
 	}
 	if w.asksForRequest() {
 		return s.resend(from, w.ID)
 	}
-	c := correction{Holder: from, Requester: s.party.Self}
+	c := correction{Holder: from, Requester: s.member.Self}
 	if w.State == exchange.CorrectionAsked {
-		c = correction{Holder: s.party.Self, Requester: from}
+		c = correction{Holder: s.member.Self, Requester: from}
 	}
-	if err := s.party.RefuseErased("broker.Hear", c.Holder, w.Entry); err != nil {
+	if err := s.member.RefuseErased("broker.Hear", c.Holder, w.Entry); err != nil {
 		return err
 	}
-	_, e, err := s.party.Access(c.Holder, w.Entry)
+	_, e, err := s.member.Access(c.Holder, w.Entry)
 	if err != nil || e.Access.Requester != c.Requester {
 		return refuse("there is no such exchange between the two departments", err)
 	}
-	body, gap, err := s.party.BodyOf(e)
-	if gap == party.GapAbsent { // a restored node may yet get it
+	body, gap, err := s.member.BodyOf(e)
+	if gap == local.GapAbsent { // a restored node may yet get it
 		if err := s.recovery.CheckReturned(ctx, from); err != nil {
 			return err
 		}
-		body, gap, err = s.party.BodyOf(e)
+		body, gap, err = s.member.BodyOf(e)
 	}
 	if err != nil {
 		return err
@@ -327,9 +327,9 @@ func (s *Service) Receive(ctx context.Context, from exchange.Dept, sealed []byte
 		return s.takeOwn(ctx, c, w, body)
 	}
 	if w.ID.IsZero() && w.State == exchange.CorrectionDone {
-		err = s.takeTold(ctx, c, w, body)
+		err = s.receiveNotification(ctx, c, w, body)
 	} else {
-		err = s.takeWord(ctx, c, w, body)
+		err = s.receiveMessage(ctx, c, w, body)
 	}
 	if err != nil || w.State != exchange.CorrectionDone {
 		return err
@@ -337,9 +337,9 @@ func (s *Service) Receive(ctx context.Context, from exchange.Dept, sealed []byte
 	return s.markCorrected(ctx, body)
 }
 
-// takeTold keeps that the holder has corrected a value that this department got. However
+// receiveNotification keeps that the holder has corrected a value that this department got. However
 // often it says so, there is one record.
-func (s *Service) takeTold(ctx context.Context, between correction, w Message, body ledger.Body) error {
+func (s *Service) receiveNotification(ctx context.Context, between correction, w Message, body ledger.Body) error {
 	id, err := s.correctionID(ctx, between.Holder, w.Entry, w.Field)
 	if err != nil {
 		return err
@@ -354,8 +354,8 @@ func (s *Service) takeTold(ctx context.Context, between correction, w Message, b
 	}, events...)
 }
 
-// takeWord keeps a request or an answer to which the ledger commits.
-func (s *Service) takeWord(ctx context.Context, between correction, w Message, body ledger.Body) error {
+// receiveMessage keeps a request or an answer to which the ledger commits.
+func (s *Service) receiveMessage(ctx context.Context, between correction, w Message, body ledger.Body) error {
 	stands, err := s.correctionBetween(ctx, w.ID.String())
 	if err != nil {
 		return err
@@ -364,7 +364,7 @@ func (s *Service) takeWord(ctx context.Context, between correction, w Message, b
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNotRecorded, Op: "broker.Hear",
 			Msg: "this node's ledger does not have the entry yet", Hint: "retry shortly"}
 	}
-	commitment, err := s.commitWord(w)
+	commitment, err := s.commitMessage(w)
 	if err != nil {
 		return err
 	}

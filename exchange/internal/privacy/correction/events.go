@@ -6,7 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/event"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -24,11 +24,11 @@ func (s *Service) eventsOf(id ledger.ID, w Message, body ledger.Body) ([]event.D
 	if w.State != exchange.CorrectionDone {
 		return drafts, nil
 	}
-	q, err := party.ReadUnverified(body.Request)
+	q, err := local.ReadUnverified(body.Request)
 	if err != nil {
 		return nil, err
 	}
-	asker, err := s.party.Asker(q.ID)
+	asker, err := s.member.Asker(q.ID)
 	corrected := event.Draft{Type: exchange.EventExchangeCorrected, Ref: q.ID.String(),
 		Key:      key + " " + string(w.Field),
 		Audience: asker}
@@ -40,8 +40,8 @@ func (s *Service) OverdueEvents() event.Scanner {
 	return event.Scanner{Name: "corrections", List: func(ctx context.Context, found func(event.Cause)) error {
 		list, err := s.unanswered(ctx)
 		for _, c := range list {
-			ours := c.Holder == s.party.Self || c.Requester == s.party.Self
-			if ours && c.State == exchange.CorrectionAsked && !s.party.Clock().Before(c.Due) {
+			ours := c.Holder == s.member.Self || c.Requester == s.member.Self
+			if ours && c.State == exchange.CorrectionAsked && !s.member.Clock().Before(c.Due) {
 				found(event.Cause{Key: c.ID, At: c.Due, Describe: func() (event.Draft, error) {
 					return correctionEvent(exchange.EventCorrectionOverdue, c.ID, "overdue"), nil
 				}})

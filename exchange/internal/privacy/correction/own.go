@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/rowname"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
@@ -21,7 +21,7 @@ const MaxOwnWish = utf8.UTFMax * exchange.MaxWish
 
 // OwnRequest returns what a person asked for in an access, or nil if a department asked for itself.
 func OwnRequest(body ledger.Body) *authority.OwnRequest {
-	q, err := party.ReadUnverified(body.Request)
+	q, err := local.ReadUnverified(body.Request)
 	if err != nil {
 		return nil
 	}
@@ -56,11 +56,11 @@ func Disputable(a *ledger.Access, body ledger.Body, field exchange.Field, isList
 // deliver the request at once, and forgets it when the holder has it.
 func (s *Service) FileOwn(ctx context.Context, access uint64, f exchange.CorrectionForm) (exchange.Correction, error) {
 	var none exchange.Correction
-	_, e, err := s.party.EntryAt(access)
-	if err != nil || e.Access == nil || e.Access.Requester != s.party.Self {
+	_, e, err := s.member.EntryAt(access)
+	if err != nil || e.Access == nil || e.Access.Requester != s.member.Self {
 		return none, errors.Join(noCorrection(), err)
 	}
-	body, gap, err := s.party.BodyOf(e)
+	body, gap, err := s.member.BodyOf(e)
 	if err != nil {
 		return none, err
 	}
@@ -71,7 +71,7 @@ func (s *Service) FileOwn(ctx context.Context, access uint64, f exchange.Correct
 	if err != nil {
 		return none, err
 	}
-	if err := s.say(ctx, id, map[exchange.Dept]bool{}); err != nil {
+	if err := s.deliverPending(ctx, id, map[exchange.Dept]bool{}); err != nil {
 		return none, err
 	}
 	return s.Get(ctx, id.String())
@@ -104,11 +104,11 @@ func (s *Service) ownID(ctx context.Context, holder exchange.Dept, entry ledger.
 // Delivered returns what the ledger has of the requests that this department has filed about a person's own fetch, and
 // that their holder has acknowledged. It needs no record of them, because their IDs derive from the access.
 func (s *Service) Delivered(ctx context.Context, access uint64) (list []exchange.Correction, _ error) {
-	_, e, err := s.party.EntryAt(access)
+	_, e, err := s.member.EntryAt(access)
 	if err != nil {
 		return nil, err
 	}
-	body, _, err := s.party.BodyOf(e)
+	body, _, err := s.member.BodyOf(e)
 	if err != nil {
 		return nil, err
 	}
@@ -123,7 +123,7 @@ func (s *Service) Delivered(ctx context.Context, access uint64) (list []exchange
 			if err := errors.Join(ledgerErr, err); err != nil {
 				return nil, err
 			}
-			if _, pending := kept.unheard(s.party.Self); stands.ID != "" && pending == nil {
+			if _, pending := kept.pendingMessage(s.member.Self); stands.ID != "" && pending == nil {
 				c := stands.Correction
 				c.Item = body.Item
 				c.Field = v.Field
@@ -137,7 +137,7 @@ func (s *Service) Delivered(ctx context.Context, access uint64) (list []exchange
 
 // takeOwn keeps a person's request, and indexes it by its subject.
 func (s *Service) takeOwn(ctx context.Context, c correction, w Message, body ledger.Body) error {
-	if err := s.party.Sync(ctx); err != nil { // its entry is a moment old, and the person is waiting
+	if err := s.member.Sync(ctx); err != nil { // its entry is a moment old, and the person is waiting
 		return err
 	}
 	prefix, err := s.subjectPrefix(body.Subject)
@@ -145,7 +145,7 @@ func (s *Service) takeOwn(ctx context.Context, c correction, w Message, body led
 		return err
 	}
 	c.IndexKey = slices.Concat(prefix, w.ID[:])
-	return s.takeWord(ctx, c, w, body)
+	return s.receiveMessage(ctx, c, w, body)
 }
 
 // OfSubject returns the corrections that this holder has received from a person, or from those who act for them.
@@ -179,6 +179,6 @@ func (s *Service) OfSubject(ctx context.Context, subject exchange.Subject) (list
 }
 
 func (s *Service) subjectPrefix(subject exchange.Subject) ([]byte, error) {
-	tag, err := s.party.Keys.LocalTag("correction-subject", []byte(string(subject.Kind)+"\x00"+subject.Key()))
+	tag, err := s.member.Keys.LocalTag("correction-subject", []byte(string(subject.Kind)+"\x00"+subject.Key()))
 	return tag[:], err
 }

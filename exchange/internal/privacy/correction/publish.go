@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -28,17 +28,17 @@ func correctedDigest(e gm.Engine, exchangeID ledger.ID) gm.Digest {
 }
 
 // Corrected reports whether this node's ledger shows that a holder has corrected its response in an exchange.
-func Corrected(p *party.Party, holder exchange.Dept, exchangeID ledger.ID) (bool, error) {
+func Corrected(p *local.Member, holder exchange.Dept, exchangeID ledger.ID) (bool, error) {
 	digest := correctedDigest(p.Engine, exchangeID)
 	_, found, err := p.Ledger.Lookup(holder, ledger.ID(digest[:]))
-	return found, party.LedgerError("correction.Corrected", err)
+	return found, local.LedgerError("correction.Corrected", err)
 }
 
 // Affect reports whether a holder has corrected its response in an exchange with this department. Corrections that
 // release 0.4.0 or earlier has made are on no ledger, so the stored messages about the requested fields count too.
 func (s *Service) Affect(ctx context.Context, access ledger.Entry, exchangeID ledger.ID, views []exchange.View) (
 	bool, error) {
-	if published, err := Corrected(s.party, access.Author, exchangeID); published || err != nil {
+	if published, err := Corrected(s.member, access.Author, exchangeID); published || err != nil {
 		return published, err
 	}
 	corrects := func(w *Message) bool { return w != nil && w.State == exchange.CorrectionDone }
@@ -61,7 +61,7 @@ func (s *Service) Affect(ctx context.Context, access ledger.Entry, exchangeID le
 // publishRuling puts the responses that a ruling has corrected on the ledger, before the ruling is acknowledged.
 func (s *Service) publishRuling(ctx context.Context, id ledger.ID) error {
 	c, _, err := s.corrections.Get(id[:])
-	if err != nil || !c.spreads(s.party.Self) || c.settled(s.party.Self) {
+	if err != nil || !c.spreads(s.member.Self) || c.settled(s.member.Self) {
 		return err
 	}
 	responses, err := s.awaitRestedOn(ctx, c)
@@ -80,7 +80,7 @@ func (s *Service) awaitRestedOn(ctx context.Context, c correction) ([]rested, er
 	defer cancel()
 	for {
 		others, err := s.restedOn(ctx, c)
-		if !party.IsTransient(err) {
+		if !local.IsTransient(err) {
 			return others, err
 		}
 		select {
@@ -107,27 +107,27 @@ func (s *Service) publish(ctx context.Context, responses []rested) error {
 }
 
 func (s *Service) publishResponse(ctx context.Context, access ledger.ID) error {
-	_, e, err := s.party.Access(s.party.Self, access)
+	_, e, err := s.member.Access(s.member.Self, access)
 	if err != nil {
 		return err
 	}
-	body, gap, err := s.party.BodyOf(e)
+	body, gap, err := s.member.BodyOf(e)
 	if err != nil || gap != "" {
 		return err
 	}
-	q, err := party.ReadUnverified(body.Request)
+	q, err := local.ReadUnverified(body.Request)
 	if err != nil {
 		return err
 	}
-	if done, err := Corrected(s.party, s.party.Self, q.ID); done || err != nil {
+	if done, err := Corrected(s.member, s.member.Self, q.ID); done || err != nil {
 		return err
 	}
-	digest := correctedDigest(s.party.Engine, q.ID)
-	_, err = s.party.Ledger.Append(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement,
-		ID: ledger.ID(digest[:]), Author: s.party.Self, Origin: s.party.Clock().UnixMilli(),
+	digest := correctedDigest(s.member.Engine, q.ID)
+	_, err = s.member.Ledger.Append(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement,
+		ID: ledger.ID(digest[:]), Author: s.member.Self, Origin: s.member.Clock().UnixMilli(),
 		Statement: &ledger.Statement{Type: typeCorrected, Commitment: digest}})
 	if errors.Is(err, ledger.ErrConflict) { // another attempt was faster
 		return nil
 	}
-	return party.LedgerError("correction.Rule", err)
+	return local.LedgerError("correction.Rule", err)
 }

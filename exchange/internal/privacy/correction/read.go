@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
@@ -20,7 +20,7 @@ func (s *Service) ownCorrection(ctx context.Context, name string) (id ledger.ID,
 		return id, stands, noCorrection()
 	}
 	stands, err = s.correctionBetween(ctx, name)
-	if err == nil && stands.Holder != s.party.Self && stands.Requester != s.party.Self {
+	if err == nil && stands.Holder != s.member.Self && stands.Requester != s.member.Self {
 		return id, authority.Correction{}, noCorrection()
 	}
 	return id, stands, err
@@ -77,7 +77,7 @@ func (s *Service) Waiting(ctx context.Context) (list []exchange.Correction, _ er
 	}
 	for _, stands := range all {
 		id, err := ledger.ParseID(stands.ID)
-		if err != nil || stands.Holder != s.party.Self { // another member may have written any key
+		if err != nil || stands.Holder != s.member.Self { // another member may have written any key
 			continue
 		}
 		c, err := s.publicCorrection(ctx, id, stands)
@@ -97,20 +97,20 @@ func (s *Service) names(ctx context.Context, cursor string, limit int) (names []
 		}
 	}
 	var members []*ledger.Fact
-	err = s.party.Ledger.Read(ctx, func(v *ledger.View) error { members = v.All(ledger.FactMember); return nil })
+	err = s.member.Ledger.Read(ctx, func(v *ledger.View) error { members = v.All(ledger.FactMember); return nil })
 	if err != nil {
-		return nil, party.LedgerError("broker.Corrections", err)
+		return nil, local.LedgerError("broker.Corrections", err)
 	}
-	own := []ledger.Selection{{Type: ledger.FactCorrection, Grantee: s.party.Self},
-		{Type: ledger.FactCorrection, Provider: s.party.Self, Grantee: exchange.Authority}}
+	own := []ledger.Selection{{Type: ledger.FactCorrection, Grantee: s.member.Self},
+		{Type: ledger.FactCorrection, Provider: s.member.Self, Grantee: exchange.Authority}}
 	for _, m := range members {
-		own = append(own, ledger.Selection{Type: ledger.FactCorrection, Provider: s.party.Self,
+		own = append(own, ledger.Selection{Type: ledger.FactCorrection, Provider: s.member.Self,
 			Grantee: exchange.Dept(m.Key)})
 	}
 	for _, sel := range own {
-		for f, err := range s.party.Ledger.After(ctx, sel, 0) {
+		for f, err := range s.member.Ledger.After(ctx, sel, 0) {
 			if err != nil {
-				return nil, party.LedgerError("broker.Corrections", err)
+				return nil, local.LedgerError("broker.Corrections", err)
 			}
 			if len(f.Content) == 0 {
 				add(f.Key)
@@ -136,14 +136,14 @@ func (s *Service) publicCorrection(ctx context.Context, id ledger.ID, stands aut
 	if w := c.Filed; w != nil {
 		out.Value, out.Evidence, out.Wish = w.Value, w.Evidence, w.Wish
 		if out.State == "" { // on its way to the ledger
-			out.State, out.Filed = w.State, party.FromMillis(w.At)
+			out.State, out.Filed = w.State, local.FromMillis(w.At)
 		}
 	}
-	if c.Own && c.Holder != s.party.Self { // not delivered yet
+	if c.Own && c.Holder != s.member.Self { // not delivered yet
 		return out.Bare(), nil
 	}
 	if w := c.Told; w != nil && c.Filed == nil { // to what was asked the ledger has the answer
-		out.State, out.Answered = w.State, party.FromMillis(w.At)
+		out.State, out.Answered = w.State, local.FromMillis(w.At)
 	}
 	if w := c.Ruled; w != nil {
 		out.Reason = w.Reason
@@ -154,7 +154,7 @@ func (s *Service) publicCorrection(ctx context.Context, id ledger.ID, stands aut
 		}
 	}
 	out.Missing = exchange.Missing{Awaited: c.Awaited, Removed: c.Removed}
-	if c.spreads(s.party.Self) && c.Searched == 0 {
+	if c.spreads(s.member.Self) && c.Searched == 0 {
 		if out.Missing, err = s.recovery.Missing(ctx); err != nil {
 			return out, err
 		}
@@ -163,11 +163,11 @@ func (s *Service) publicCorrection(ctx context.Context, id ledger.ID, stands aut
 	if access.IsZero() {
 		return out, nil
 	}
-	receipt, entry, err := s.party.Receipt(ctx, c.Holder, access)
+	receipt, entry, err := s.member.Receipt(ctx, c.Holder, access)
 	if err != nil {
 		return out, err
 	}
-	body, gap, err := s.party.BodyOf(entry)
+	body, gap, err := s.member.BodyOf(entry)
 	if err != nil {
 		return out, err
 	}
@@ -176,7 +176,7 @@ func (s *Service) publicCorrection(ctx context.Context, id ledger.ID, stands aut
 	}
 	out.Access, out.Item, out.Field, out.Subject, out.Case = receipt.Index, body.Item, field, &body.Subject, body.Case
 	out.FiledBy = filedBy(body)
-	q, err := party.ReadUnverified(body.Request)
+	q, err := local.ReadUnverified(body.Request)
 	out.Exchange = q.ID.String()
 	return out, err
 }
@@ -187,7 +187,7 @@ func (s *Service) dropCorrection(id ledger.ID, c correction) error {
 	if c.IndexKey != nil {
 		changes = append(changes, s.bySubject.Unset(c.IndexKey))
 	}
-	return s.party.DB.Commit(changes...)
+	return s.member.DB.Commit(changes...)
 }
 
 // Erase deletes what was said about the values of an access whose detail was
@@ -206,7 +206,7 @@ func (s *Service) Erase(holder exchange.Dept, access ledger.ID) error {
 }
 
 func (s *Service) forgetCorrection(id ledger.ID, holder exchange.Dept, access ledger.ID) error {
-	defer s.party.DB.Lock(correctionLock(id))()
+	defer s.member.DB.Lock(correctionLock(id))()
 	c, known, err := s.corrections.Get(id[:])
 	if entry, _ := c.about(); err != nil || !known || c.Holder != holder || entry != access {
 		return err

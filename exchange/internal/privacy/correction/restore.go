@@ -6,7 +6,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/lifecycle"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -19,19 +19,19 @@ type Recovery interface {
 // Revisit has a restored holder look again at the corrections that were filed or ruled on from a ledger index on. It
 // is idempotent.
 func (s *Service) Revisit(ctx context.Context, first uint64) error {
-	for f, err := range s.party.Ledger.After(ctx, ledger.Selection{Type: ledger.FactCorrection}, first) {
+	for f, err := range s.member.Ledger.After(ctx, ledger.Selection{Type: ledger.FactCorrection}, first) {
 		if err != nil {
-			return party.LedgerError("broker.Corrections", err)
+			return local.LedgerError("broker.Corrections", err)
 		}
 		name := f.Key
 		if len(f.Content) > 0 {
 			name = ruledOn(f)
 		}
 		id, err := ledger.ParseID(name)
-		if err != nil || f.Provider != s.party.Self {
+		if err != nil || f.Provider != s.member.Self {
 			continue
 		}
-		if err := s.party.DB.Commit(s.unsent.Enqueue(id[:], struct{}{})); err != nil {
+		if err := s.member.DB.Commit(s.unsent.Enqueue(id[:], struct{}{})); err != nil {
 			return err
 		}
 	}
@@ -42,12 +42,12 @@ func (s *Service) Revisit(ctx context.Context, first uint64) error {
 // is away.
 func (s *Service) reclaim(ctx context.Context, id ledger.ID, away map[exchange.Dept]bool) error {
 	c, known, err := s.corrections.Get(id[:])
-	if err != nil || known && (c.Holder != s.party.Self || c.Ruled != nil) {
+	if err != nil || known && (c.Holder != s.member.Self || c.Ruled != nil) {
 		return err
 	}
 	stands, err := s.correctionBetween(ctx, id.String())
 	switch corrected := stands.State == exchange.CorrectionDone; {
-	case err != nil || stands.Holder != s.party.Self:
+	case err != nil || stands.Holder != s.member.Self:
 		return err
 	case known && corrected:
 		if err := s.note(id, func(c *correction) { c.adoptRuling(stands.Correction) }); err != nil {
@@ -82,7 +82,7 @@ func (s *Service) askForRequest(ctx context.Context, id ledger.ID, stands exchan
 	}
 	sealed, err := s.Seal(ctx, stands.Requester, Message{Suite: gm.Suite, ID: id, State: exchange.CorrectionVoid})
 	if err == nil {
-		err = s.peer.Tell(ctx, stands.Requester, sealed)
+		err = s.peer.SendCorrection(ctx, stands.Requester, sealed)
 	}
 	switch {
 	case exchange.Is(err, exchange.NotFound) && stands.State == exchange.CorrectionAsked:
@@ -117,9 +117,9 @@ const MarkTopic = "correct"
 
 // markCorrected marks the response of the access with this body.
 func (s *Service) markCorrected(ctx context.Context, body ledger.Body) error {
-	q, err := party.ReadUnverified(body.Request)
+	q, err := local.ReadUnverified(body.Request)
 	if err != nil {
 		return err
 	}
-	return s.party.Mark(ctx, lifecycle.Mark{Topic: MarkTopic, ID: q.ID})
+	return s.member.Mark(ctx, lifecycle.Mark{Topic: MarkTopic, ID: q.ID})
 }

@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -58,9 +58,9 @@ func (s *Service) tracked(ctx context.Context, pick func(*tracker) []*ledger.Fac
 	t := &s.tracker
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for f, err := range s.party.Ledger.After(ctx, ledger.Selection{Type: ledger.FactCorrection}, t.version) {
+	for f, err := range s.member.Ledger.After(ctx, ledger.Selection{Type: ledger.FactCorrection}, t.version) {
 		if err != nil {
-			return nil, party.LedgerError("broker.Corrections", err)
+			return nil, local.LedgerError("broker.Corrections", err)
 		}
 		t.add(f)
 	}
@@ -84,7 +84,7 @@ func (s *Service) OnLedger(ctx context.Context) ([]authority.Correction, error) 
 func (s *Service) unanswered(ctx context.Context) ([]authority.Correction, error) {
 	return s.tracked(ctx, func(t *tracker) (facts []*ledger.Fact) {
 		for _, f := range t.open {
-			if f.Provider == s.party.Self || f.Grantee == s.party.Self {
+			if f.Provider == s.member.Self || f.Grantee == s.member.Self {
 				facts = append(facts, f)
 			}
 		}
@@ -95,15 +95,15 @@ func (s *Service) unanswered(ctx context.Context) ([]authority.Correction, error
 // correctionBetween returns one correction as the ledger has it, with neither state nor parties when it has none. It
 // reads only the pair's facts between the request and its ruling.
 func (s *Service) correctionBetween(ctx context.Context, name string) (stands authority.Correction, err error) {
-	request, err := s.party.Fact(ctx, ledger.FactCorrection, name)
+	request, err := s.member.Fact(ctx, ledger.FactCorrection, name)
 	if err != nil || request == nil || len(request.Content) > 0 {
-		return stands, party.LedgerError("broker.Corrections", err)
+		return stands, local.LedgerError("broker.Corrections", err)
 	}
 	facts := []*ledger.Fact{request}
 	pair := ledger.Selection{Type: ledger.FactCorrection, Provider: request.Provider, Grantee: request.Grantee}
-	for f, err := range s.party.Ledger.After(ctx, pair, request.Version) {
+	for f, err := range s.member.Ledger.After(ctx, pair, request.Version) {
 		if err != nil {
-			return stands, party.LedgerError("broker.Corrections", err)
+			return stands, local.LedgerError("broker.Corrections", err)
 		}
 		if ruledOn(f) == name {
 			facts = append(facts, f)
@@ -123,15 +123,15 @@ func (s *Service) follow(ctx context.Context, facts []*ledger.Fact) ([]authority
 		return []authority.Correction{}, nil
 	}
 	var base *policy.Baseline
-	now := s.party.Clock()
-	err := s.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	now := s.member.Clock()
+	err := s.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		now = v.Now()
-		words, err := s.party.Reader.Words(v)
-		base = words.Baseline
+		vocabulary, err := s.member.Reader.Vocabulary(v)
+		base = vocabulary.Baseline
 		return err
 	})
 	if err != nil {
-		return nil, party.LedgerError("broker.Corrections", err)
+		return nil, local.LedgerError("broker.Corrections", err)
 	}
 	if base == nil {
 		base = &policy.Baseline{}

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/rowname"
 	"xinqiao/exchange/internal/privacy/correction/disputed"
 	"xinqiao/ledger"
@@ -15,7 +15,7 @@ import (
 
 // caseOf describes what a correction of a field in an access disputes.
 func caseOf(body ledger.Body, w Message) (disputed.Case, error) {
-	q, err := party.ReadUnverified(body.Request)
+	q, err := local.ReadUnverified(body.Request)
 	showsValues := slices.ContainsFunc(body.Views, func(v exchange.View) bool {
 		total, isTotal := v.Total()
 		return v.Field == w.Field && (!isTotal || total.Sum)
@@ -41,11 +41,11 @@ func (s *Service) snapshot(ctx context.Context, body ledger.Body, w Message) *di
 
 // disputedBy returns the case of a correction that was answered at a time. It is not ok if the access was erased.
 func (s *Service) disputedBy(c *correction, answered int64) (_ disputed.Case, ok bool, err error) {
-	_, entry, err := s.party.Access(s.party.Self, c.Filed.Entry)
+	_, entry, err := s.member.Access(s.member.Self, c.Filed.Entry)
 	if err != nil {
 		return disputed.Case{}, false, err
 	}
-	body, gap, err := s.party.BodyOf(entry)
+	body, gap, err := s.member.BodyOf(entry)
 	if err != nil || gap != "" {
 		return disputed.Case{}, false, err
 	}
@@ -57,7 +57,7 @@ func (s *Service) disputedBy(c *correction, answered int64) (_ disputed.Case, ok
 
 // withhold opens the case of a correction that the holder is about to report as corrected.
 func (s *Service) withhold(ctx context.Context, id ledger.ID, c *correction) error {
-	dispute, ok, err := s.disputedBy(c, s.party.Clock().UnixMilli())
+	dispute, ok, err := s.disputedBy(c, s.member.Clock().UnixMilli())
 	if !ok {
 		return err
 	}
@@ -66,9 +66,9 @@ func (s *Service) withhold(ctx context.Context, id ledger.ID, c *correction) err
 
 // reopen gives a correction that is already answered its case, if it has none or a restore has lost the details.
 func (s *Service) reopen(id ledger.ID) error {
-	defer s.party.DB.Lock(correctionLock(id))()
+	defer s.member.DB.Lock(correctionLock(id))()
 	c, _, err := s.corrections.Get(id[:])
-	if err != nil || !c.spreads(s.party.Self) || c.Filed == nil {
+	if err != nil || !c.spreads(s.member.Self) || c.Filed == nil {
 		return err
 	}
 	dispute, ok, err := s.disputedBy(&c, c.Ruled.At)
@@ -85,10 +85,10 @@ func (s *Service) Disputed() (*disputed.Fields, error) {
 	}
 	keys, err := s.corrections.Keys()
 	for _, key := range keys {
-		if failure := s.reopen(ledger.ID(key)); party.IsTransient(failure) {
+		if failure := s.reopen(ledger.ID(key)); local.IsTransient(failure) {
 			err = errors.Join(err, failure)
 		} else if failure != nil { // one damaged record must not stop every exchange
-			s.party.Log.Error("failed to read a correction", "correction", ledger.ID(key).String(), "err", failure)
+			s.member.Log.Error("failed to read a correction", "correction", ledger.ID(key).String(), "err", failure)
 		}
 	}
 	s.reopened.Store(err == nil)
@@ -103,14 +103,14 @@ func (s *Service) ReviewLoop(ctx context.Context) {
 }
 
 // Entry has the cases reviewed when this department records a load.
-func (s *Service) Entry(t ledger.Told) {
-	if f := t.Entry.Fact; f != nil && f.Type == ledger.FactLoad && t.Entry.Author == s.party.Self {
+func (s *Service) Entry(t ledger.VerifiedLeaf) {
+	if f := t.Entry.Fact; f != nil && f.Type == ledger.FactLoad && t.Entry.Author == s.member.Self {
 		s.disputed.Wake()
 	}
 }
 
 // Withholds reports whether a permitted request depends on a field that was reported as corrected and has not changed.
-func (s *Service) Withholds(ctx context.Context, item exchange.CatalogueItem, req *grounds.Request) (bool, error) {
+func (s *Service) Withholds(ctx context.Context, item exchange.CatalogueItem, req *decision.Request) (bool, error) {
 	fields, err := s.Disputed()
 	if err != nil {
 		return false, err

@@ -12,7 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/jobs"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -23,7 +23,7 @@ const CertifyWithin = 24 * time.Hour
 // Recorded is the label of a pending disposal whose certificate is already on the ledger.
 const Recorded = "recorded"
 
-// Config connects a Log to the stored responses. A key is a party.BodyKey.
+// Config connects a Log to the stored responses. A key is a local.BodyKey.
 type Config struct {
 	// Pending has the disposals that await their certificates: when it is due, and the method of disposal.
 	Pending records.Unencrypted[records.Stamp]
@@ -39,7 +39,7 @@ type Config struct {
 
 // A Log follows disposals until they are certified, for both parties. It is safe for concurrent use.
 type Log struct {
-	party   *party.Party
+	member  *local.Member
 	cfg     Config
 	notes   records.Unencrypted[[]byte] // at the holder: sealed by the requester, by noteKey
 	awaited records.Unencrypted[uint64] // at a restored requester: the ledger's size at the restore, by awaitedKey
@@ -50,15 +50,15 @@ type Log struct {
 }
 
 // New returns a Log and declares its tables. They use a kind that a standby of every version accepts.
-func New(p *party.Party, cfg Config) *Log {
-	return &Log{party: p, cfg: cfg, asked: make(chan struct{}), untold: map[exchange.Dept]bool{},
+func New(p *local.Member, cfg Config) *Log {
+	return &Log{member: p, cfg: cfg, asked: make(chan struct{}), untold: map[exchange.Dept]bool{},
 		notes:   records.NewPlain(p.DB, "restore", records.Bytes[[]byte](), records.UntilDone, records.Kept),
 		awaited: records.NewPlain(p.DB, "restore", records.Numbers[uint64](), records.UntilDone, records.Kept)}
 }
 
 // Schedule returns the change that has a disposal certified at a random time.
 func (l *Log) Schedule(key []byte, how exchange.Disposal) records.Change {
-	when := l.party.Clock().Add(jobs.Jitter(CertifyWithin))
+	when := l.member.Clock().Add(jobs.Jitter(CertifyWithin))
 	return l.cfg.Pending.Set(key, records.Stamp{At: when, Label: string(how)})
 }
 
@@ -74,10 +74,10 @@ func (l *Log) Finish(key []byte) error {
 // disposal is pending again. It waits for no lock, so a ledger subscriber may call it.
 func (l *Log) CertifiedHere(holder exchange.Dept, entries []ledger.ID) error {
 	for _, id := range entries {
-		key := party.BodyKey(holder, id)
+		key := local.BodyKey(holder, id)
 		kept, err := l.cfg.Kept(key)
 		if kept {
-			err = l.party.DB.Commit(l.cfg.Pending.Set(key, records.Stamp{At: l.party.Clock(), Label: Recorded}))
+			err = l.member.DB.Commit(l.cfg.Pending.Set(key, records.Stamp{At: l.member.Clock(), Label: Recorded}))
 		}
 		if err != nil {
 			return err
@@ -92,7 +92,7 @@ func (l *Log) CertifiedBy(requester exchange.Dept, entries []ledger.ID) error {
 		key := noteKey(requester, id[:])
 		_, noted, err := l.notes.Get(key)
 		if noted {
-			err = l.party.DB.Commit(l.notes.Unset(key))
+			err = l.member.DB.Commit(l.notes.Unset(key))
 		}
 		if err != nil {
 			return err
@@ -106,10 +106,10 @@ func (l *Log) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	running.Go(func() { l.recover(ctx) })
 	var repeated time.Time
-	jobs.Every(ctx, l.party.Log, retellEvery, "failed to read the pending disposals", func(ctx context.Context) error {
+	jobs.Every(ctx, l.member.Log, retellEvery, "failed to read the pending disposals", func(ctx context.Context) error {
 		if time.Since(repeated) >= repeatEvery {
 			repeated = time.Now()
-			l.markUntold(l.party.Ledger.Members()...)
+			l.markUntold(l.member.Ledger.Members()...)
 		}
 		return l.retell(ctx)
 	})

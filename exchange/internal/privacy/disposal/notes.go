@@ -13,7 +13,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -23,9 +23,9 @@ const (
 	maxNoteSize = 256
 	notePurpose = "disposal"
 
-	tellWithin  = 2 * time.Second // how long a holder can delay the acknowledgement of a disposal
-	retellEvery = 2 * time.Second
-	repeatEvery = time.Hour // a holder may lose its notes in a rollback that it does not notice
+	notifyTimeout = 2 * time.Second // how long a holder can delay the acknowledgement of a disposal
+	retellEvery   = 2 * time.Second
+	repeatEvery   = time.Hour // a holder may lose its notes in a rollback that it does not notice
 )
 
 // A note is the method of one disposal, sealed with the requester's local key. The holder cannot make one up, so it
@@ -47,14 +47,14 @@ func noteKey(requester exchange.Dept, entry []byte) []byte {
 
 func holderOf(key []byte) exchange.Dept { return exchange.Dept(key[len(ledger.ID{}):]) }
 
-// Tell gives the holders a note of pending disposals. A holder that cannot be reached gets them later.
-func (l *Log) Tell(ctx context.Context, keys [][]byte) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), tellWithin)
+// Notify gives the holders a note of pending disposals. A holder that cannot be reached gets them later.
+func (l *Log) Notify(ctx context.Context, keys [][]byte) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), notifyTimeout)
 	defer cancel()
-	l.tellAll(ctx, keys, slog.LevelInfo)
+	l.notifyAll(ctx, keys, slog.LevelInfo)
 }
 
-func (l *Log) tellAll(ctx context.Context, keys [][]byte, failures slog.Level) {
+func (l *Log) notifyAll(ctx context.Context, keys [][]byte, failures slog.Level) {
 	byHolder := map[exchange.Dept][][]byte{}
 	for _, key := range keys {
 		byHolder[holderOf(key)] = append(byHolder[holderOf(key)], key)
@@ -62,8 +62,8 @@ func (l *Log) tellAll(ctx context.Context, keys [][]byte, failures slog.Level) {
 	var telling sync.WaitGroup
 	for holder, keys := range byHolder {
 		telling.Go(func() {
-			if err := l.tell(ctx, holder, keys); err != nil && !errors.Is(err, errNotMember) {
-				l.party.Log.Log(ctx, failures, "failed to tell a holder of disposals; retrying", "holder", holder,
+			if err := l.notify(ctx, holder, keys); err != nil && !errors.Is(err, errNotMember) {
+				l.member.Log.Log(ctx, failures, "failed to tell a holder of disposals; retrying", "holder", holder,
 					"disposals", len(keys), "err", err)
 				l.markUntold(holder)
 			}
@@ -72,7 +72,7 @@ func (l *Log) tellAll(ctx context.Context, keys [][]byte, failures slog.Level) {
 	telling.Wait()
 }
 
-func (l *Log) tell(ctx context.Context, holder exchange.Dept, keys [][]byte) error {
+func (l *Log) notify(ctx context.Context, holder exchange.Dept, keys [][]byte) error {
 	for batch := range slices.Chunk(keys, maxNotes) {
 		var m message
 		for _, key := range batch {
@@ -83,7 +83,7 @@ func (l *Log) tell(ctx context.Context, holder exchange.Dept, keys [][]byte) err
 			if !pending || stamp.Label == Recorded {
 				continue
 			}
-			sealed, err := l.party.Keys.SealLocal(notePurpose, key, []byte(stamp.Label))
+			sealed, err := l.member.Keys.SealLocal(notePurpose, key, []byte(stamp.Label))
 			if err != nil {
 				return err
 			}
@@ -102,7 +102,7 @@ func (l *Log) tell(ctx context.Context, holder exchange.Dept, keys [][]byte) err
 var errNotMember = errors.New("the holder is not a member")
 
 func (l *Log) send(ctx context.Context, holder exchange.Dept, m message) (reply message, err error) {
-	if l.cfg.Send == nil || !slices.Contains(l.party.Ledger.Members(), holder) {
+	if l.cfg.Send == nil || !slices.Contains(l.member.Ledger.Members(), holder) {
 		return reply, errNotMember
 	}
 	raw, err := l.cfg.Send(ctx, holder, canon.MustMarshal(m))
@@ -131,7 +131,7 @@ func (l *Log) retell(ctx context.Context) error {
 	}
 	keys, err := l.pendingKeys()
 	keys = slices.DeleteFunc(keys, func(key []byte) bool { return !untold[holderOf(key)] })
-	l.tellAll(ctx, keys, slog.LevelDebug)
+	l.notifyAll(ctx, keys, slog.LevelDebug)
 	return err
 }
 
@@ -163,12 +163,12 @@ func (l *Log) Receive(ctx context.Context, from exchange.Dept, raw []byte) ([]by
 
 // store keeps the notes about responses that the requester has received from this department.
 func (l *Log) store(ctx context.Context, from exchange.Dept, notes []note) error {
-	if err := l.party.CatchUp(ctx); err != nil {
+	if err := l.member.CatchUp(ctx); err != nil {
 		return err
 	}
 	var changes []records.Change
 	for _, n := range notes {
-		_, e, err := l.party.Access(l.party.Self, n.Entry)
+		_, e, err := l.member.Access(l.member.Self, n.Entry)
 		switch {
 		case errors.Is(err, ledger.ErrNotFound), errors.Is(err, ledger.ErrArchived):
 		case err != nil:
@@ -181,7 +181,7 @@ func (l *Log) store(ctx context.Context, from exchange.Dept, notes []note) error
 	if len(changes) == 0 {
 		return nil
 	}
-	return l.party.DB.Commit(changes...)
+	return l.member.DB.Commit(changes...)
 }
 
 func (l *Log) list(requester exchange.Dept, after ledger.ID) (notes []note, err error) {
@@ -200,8 +200,8 @@ func (l *Log) list(requester exchange.Dept, after ledger.ID) (notes []note, err 
 
 // open returns the key and the method of a disposal. ok is false if this department did not write the note.
 func (l *Log) open(holder exchange.Dept, n note) (key []byte, how exchange.Disposal, ok bool, err error) {
-	key = party.BodyKey(holder, n.Entry)
-	label, err := l.party.Keys.OpenLocal(notePurpose, key, n.Sealed)
+	key = local.BodyKey(holder, n.Entry)
+	label, err := l.member.Keys.OpenLocal(notePurpose, key, n.Sealed)
 	if errors.Is(err, keyring.ErrUnavailable) {
 		return nil, "", false, err
 	}

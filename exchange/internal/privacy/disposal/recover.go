@@ -10,7 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/lifecycle"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -29,14 +29,14 @@ func awaitedKey(holder exchange.Dept) []byte { return []byte("disposals from\x00
 // reconcile deletes the responses whose certificates the ledger has, and notes that every holder must be asked.
 func (l *Log) reconcile(context.Context, lifecycle.Restore) ([]string, error) {
 	var changes []records.Change
-	for _, holder := range l.party.Ledger.Members() {
-		if holder != l.party.Self {
-			changes = append(changes, l.awaited.Set(awaitedKey(holder), l.party.Ledger.Verified()))
+	for _, holder := range l.member.Ledger.Members() {
+		if holder != l.member.Self {
+			changes = append(changes, l.awaited.Set(awaitedKey(holder), l.member.Ledger.Verified()))
 		}
 	}
 	keys, err := l.pendingKeys()
 	if err == nil && len(changes) > 0 {
-		err = l.party.DB.Commit(changes...)
+		err = l.member.DB.Commit(changes...)
 	}
 	return nil, errors.Join(err, l.finishAll(keys))
 }
@@ -64,7 +64,7 @@ func (l *Log) Disposed(ctx context.Context, access ledger.Entry, index uint64) (
 	if err != nil {
 		return false, err
 	}
-	_, pending, err := l.cfg.Pending.Get(party.BodyKey(access.Author, access.ID))
+	_, pending, err := l.cfg.Pending.Get(local.BodyKey(access.Author, access.ID))
 	if err != nil || pending || !unknown {
 		return pending, err
 	}
@@ -89,7 +89,7 @@ func (l *Log) recover(ctx context.Context) {
 			// Deleting waits for a retry of the same request, which may itself be waiting for the first attempt.
 			// Disposed already hides these responses, and their certificates finish what fails here.
 			if err := l.finishAll(keys); err != nil {
-				l.party.Log.Warn("failed to delete disposed responses after the restore", "holder", holder, "err", err)
+				l.member.Log.Warn("failed to delete disposed responses after the restore", "holder", holder, "err", err)
 			}
 		})
 	}
@@ -104,7 +104,7 @@ func (l *Log) await(ctx context.Context, holder exchange.Dept, attempted func())
 	keys, err := l.fetch(ctx, holder)
 	attempted()
 	if err != nil && ctx.Err() == nil {
-		l.party.Log.Warn("failed to ask a holder for the disposals since the backup; retrying",
+		l.member.Log.Warn("failed to ask a holder for the disposals since the backup; retrying",
 			"holder", holder, "err", err)
 	}
 	for err != nil {
@@ -129,7 +129,7 @@ func (l *Log) awaitedHolders() (holders []exchange.Dept) {
 		return nil
 	})
 	if err != nil {
-		l.party.Log.Error("failed to read which holders are awaited; restart the node", "err", err)
+		l.member.Log.Error("failed to read which holders are awaited; restart the node", "err", err)
 	}
 	return holders
 }
@@ -151,7 +151,7 @@ func (l *Log) fetch(ctx context.Context, holder exchange.Dept) (keys [][]byte, e
 		}
 		request.After = reply.Notes[len(reply.Notes)-1].Entry
 	}
-	return keys, l.party.DB.Commit(l.awaited.Unset(awaitedKey(holder)))
+	return keys, l.member.DB.Commit(l.awaited.Unset(awaitedKey(holder)))
 }
 
 // adopt makes the disposals in this department's own notes pending again, and returns their keys.
@@ -175,5 +175,5 @@ func (l *Log) adopt(holder exchange.Dept, notes []note) (keys [][]byte, err erro
 	if len(changes) == 0 {
 		return keys, nil
 	}
-	return keys, l.party.DB.Commit(changes...)
+	return keys, l.member.DB.Commit(changes...)
 }

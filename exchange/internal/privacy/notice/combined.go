@@ -44,7 +44,7 @@ func (tr *Tracker) Combine(exchanges []ledger.ID) error {
 	case 0:
 		return nil
 	case 1:
-		return tr.party.DB.Commit(tr.dueAt(combined.Parts[0], combined.from())...)
+		return tr.member.DB.Commit(tr.dueAt(combined.Parts[0], combined.from())...)
 	}
 	return tr.notices.Put(id[:], combined, append(changes, tr.dueAt(id, combined.from())...)...)
 }

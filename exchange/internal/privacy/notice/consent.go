@@ -70,8 +70,8 @@ func (n *ConsentNotice) Named(lang string) exchange.Notice {
 	return exchange.Notice{Template: n.Name, Version: n.Version, Hash: fmt.Sprintf("%x", n.hash), Lang: lang}
 }
 
-// told returns the notice that a consent names, as it was shown.
-func (t texts) told(n exchange.Notice) (*ConsentNotice, bool) {
+// shown returns the notice that a consent names, as it was shown.
+func (t texts) shown(n exchange.Notice) (*ConsentNotice, bool) {
 	i := slices.IndexFunc(t.before, func(c ConsentNotice) bool {
 		return (n.Lang == policy.LangZH || n.Lang == policy.LangEN) && c.Named(n.Lang) == n
 	})
@@ -84,7 +84,7 @@ func (t texts) told(n exchange.Notice) (*ConsentNotice, bool) {
 // CheckShown refuses a consent to a text that this node does not have: nobody could say later what
 // the person had agreed to. It returns how they were told to withdraw.
 func (tr *Tracker) CheckShown(law profile.Profile, n exchange.Notice) (withdraw string, err error) {
-	t, known := tr.texts[law.Name].told(n)
+	t, known := tr.texts[law.Name].shown(n)
 	if !known {
 		return "", &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Register", Pointer: "/notice",
 			Msg: fmt.Sprintf("this node has no notice %s, version %d, with this hash in %s", n.Template, n.Version, n.Lang),
@@ -119,15 +119,16 @@ func aboutConsent(r authority.Record, s Renderer, pick func(lang string, w conse
 		w := texts[lang]
 		purposes := make([]string, len(r.Purposes))
 		for i, code := range r.Purposes {
-			purposes[i] = p.term(s.words.Purposes, string(code))
+			purposes[i] = p.term(s.vocabulary.Purposes, string(code))
 		}
-		requester, holder := p.term(s.words.Depts, string(r.Grantee)), p.term(s.words.Depts, string(r.Provider))
+		requester, holder := p.term(s.vocabulary.Depts, string(r.Grantee)), p.term(s.vocabulary.Depts,
+			string(r.Provider))
 		items := p.items(r)
 		if r.Use.Fetch == "periodic" { // part of the items, so that a department's own template says it too
 			items += "\n" + fill(w.Periodic, "requester", requester, "holder", holder)
 		}
 		return fill(pick(lang, w), append(more(p, w), "requester", requester, "holder", holder,
-			"items", items, "purposes", strings.Join(purposes, p.Comma), "matter", p.term(s.words.Matters,
+			"items", items, "purposes", strings.Join(purposes, p.Comma), "matter", p.term(s.vocabulary.Matters,
 				string(r.Matter)),
 			"from", p.clock(time.Unix(r.NotBefore, 0)), "until", p.clock(time.Unix(r.NotAfter, 0)))...)
 	}
@@ -186,12 +187,12 @@ func (s Renderer) Consent(n *ConsentNotice, r authority.Record, c exchange.Cover
 
 // Receipt returns the printed receipt for a consent, in both languages.
 func (s Renderer) Receipt(r authority.Record, info exchange.AuthorityInfo, unit exchange.Unit, retain string) string {
-	told, known := s.texts.told(r.Notice)
+	told, known := s.texts.shown(r.Notice)
 	if !known { // registered by an earlier build, or the department's text is gone
 		told = &s.texts.before[0]
 	}
 	zh, en := aboutConsent(r, s, func(_ string, w consentWording) string { return w.Receipt }, func(p speaker, w consentWording) []string {
-		holder := p.term(s.words.Depts, string(r.Provider))
+		holder := p.term(s.vocabulary.Depts, string(r.Provider))
 		var view exchange.MinorsView
 		if d := r.Collection.Deputy; d != nil {
 			view = d.MinorsView
@@ -199,7 +200,7 @@ func (s Renderer) Receipt(r authority.Record, info exchange.AuthorityInfo, unit 
 		return []string{"requester", p.asking(unit), "id", info.ID, "minor", p.minor(view), "state", fill(w.States[policy.AuthorityState(info.State)], "holder", holder), "case", string(r.Case),
 			"reads", fmt.Sprint(info.MaxReads), "used", fmt.Sprint(info.Reads), "retain", p.span(retain), "withdraw", p.howToWithdraw(told, unit),
 			"origin", info.Receipt.Origin, "index", fmt.Sprint(info.Receipt.Index), "entry", info.Receipt.Entry,
-			"author", p.term(s.words.Depts, string(info.Receipt.Author)), "time", p.clock(info.Receipt.Time), "hash", info.Receipt.LeafHash}
+			"author", p.term(s.vocabulary.Depts, string(info.Receipt.Author)), "time", p.clock(info.Receipt.Time), "hash", info.Receipt.LeafHash}
 	})
 	return zh + "\n\n" + en + "\n"
 }

@@ -23,7 +23,7 @@ func (tr *Tracker) isErased(n notice) (bool, error) {
 	if owed, err := tr.isOwed(n); owed || err != nil {
 		return false, err
 	}
-	_, erased, err := tr.party.Ledger.Erased(n.Author, n.Entry)
+	_, erased, err := tr.member.Ledger.Erased(n.Author, n.Entry)
 	return erased, err
 }
 
@@ -52,7 +52,7 @@ func (tr *Tracker) store(id ledger.ID, n notice) (changes []records.Change, _ er
 		parts = []part{{id, n}}
 	}
 	for _, p := range parts {
-		_, erased, err := tr.party.Ledger.Erased(p.Author, p.Entry)
+		_, erased, err := tr.member.Ledger.Erased(p.Author, p.Entry)
 		if err != nil {
 			return nil, err
 		}

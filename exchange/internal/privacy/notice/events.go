@@ -13,7 +13,7 @@ import (
 // DueEvents returns the scanner that reports each notice when it becomes due, and again when its deferral ends.
 func (tr *Tracker) DueEvents() event.Scanner {
 	return event.Scanner{Name: "notices", Step: func(ctx context.Context, j *event.Journal) error {
-		if tr.CheckHold(HoldAll) != nil {
+		if tr.CheckHold(holdAll) != nil {
 			return nil // the timers wait
 		}
 		return j.Announce(ctx, tr.announce, tr.dueEvent)

@@ -22,7 +22,8 @@ func NewLibrary(self exchange.Dept, contact string, own []ConsentNotice) Library
 
 // Wording fills in the template whose hash the consent names. It returns "" if this node lacks that template.
 // Another department's contact details are unknown here, so the template's default stands for them.
-func (l Library) Wording(r authority.Record, words rule.Vocabulary, unit exchange.Unit, retain, lang string) string {
+func (l Library) Wording(r authority.Record, vocabulary rule.Vocabulary, unit exchange.Unit, retain,
+	lang string) string {
 	if r.Sheet != nil {
 		var blocks []string
 		for _, p := range r.Sheet.Blocks {
@@ -31,11 +32,11 @@ func (l Library) Wording(r authority.Record, words rule.Vocabulary, unit exchang
 		return strings.Join(blocks, "\n\n")
 	}
 	for _, t := range l.texts {
-		template, ok := t.told(r.Notice)
+		template, ok := t.shown(r.Notice)
 		if !ok {
 			continue
 		}
-		s := Renderer{words: words, items: words.Items, self: r.Grantee, texts: t}
+		s := Renderer{vocabulary: vocabulary, items: vocabulary.Items, self: r.Grantee, texts: t}
 		if r.Grantee == l.self {
 			s.contact = l.contact
 		}

@@ -10,8 +10,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -20,7 +20,7 @@ import (
 
 // A Tracker keeps the notices that one department owes. It is safe for concurrent use.
 type Tracker struct {
-	party   *party.Party
+	member  *local.Member
 	contact string
 	texts   map[string]texts           // by the name of the law's profile
 	notices records.Table[notice]      // by request
@@ -37,9 +37,9 @@ type Tracker struct {
 }
 
 // New returns a Tracker and declares its tables. The department's contact details and own notices are optional.
-func New(p *party.Party, contact string, own []ConsentNotice) *Tracker {
+func New(p *local.Member, contact string, own []ConsentNotice) *Tracker {
 	tr := &Tracker{
-		party: p, contact: contact, texts: shippedTexts(own),
+		member: p, contact: contact, texts: shippedTexts(own),
 		notices: records.NewTable[notice](p.DB, "notice", records.Indefinite, records.Deleted),
 		due:     records.ByTime(records.NewPlain(p.DB, "due", records.Times(), records.UntilDone, records.Deleted)),
 
@@ -100,9 +100,9 @@ type notice struct {
 // from returns since when the notice is due, or from when on it is.
 func (n notice) from() time.Time {
 	if n.Deferral != nil {
-		return party.FromMillis(n.Deferral.Until)
+		return local.FromMillis(n.Deferral.Until)
 	}
-	return party.FromMillis(max(n.At, n.Over))
+	return local.FromMillis(max(n.At, n.Over))
 }
 
 type deferral struct {
@@ -120,13 +120,13 @@ type delivery struct {
 
 // Prepare returns what makes the notice of an answer durable. Organisations have no personal
 // information and are owed none.
-func (tr *Tracker) Prepare(ctx context.Context, q grounds.Request, entry ledger.Entry, outcome exchange.Outcome,
+func (tr *Tracker) Prepare(ctx context.Context, q decision.Request, entry ledger.Entry, outcome exchange.Outcome,
 	retain string) ([]records.Change, error) {
-	return tr.prepareAt(ctx, tr.party.Clock(), q, entry, outcome, retain, nil)
+	return tr.prepareAt(ctx, tr.member.Clock(), q, entry, outcome, retain, nil)
 }
 
 // prepareAt is Prepare for an access at a time. later is a deferral that followed the request, if there is one.
-func (tr *Tracker) prepareAt(ctx context.Context, at time.Time, q grounds.Request, entry ledger.Entry,
+func (tr *Tracker) prepareAt(ctx context.Context, at time.Time, q decision.Request, entry ledger.Entry,
 	outcome exchange.Outcome, retain string, later *deferral) ([]records.Change, error) {
 	if q.Subject.Kind != exchange.Person {
 		return nil, nil
@@ -135,11 +135,11 @@ func (tr *Tracker) prepareAt(ctx context.Context, at time.Time, q grounds.Reques
 	if err != nil {
 		return nil, err
 	}
-	var words grounds.Words
-	if err := tr.party.Ledger.Read(ctx, func(v *ledger.View) (err error) { words, err = tr.party.Reader.Words(v); return err }); err != nil {
-		tr.party.Log.Debug("failed to read the legal texts for a notice", "err", err)
+	var vocabulary decision.Vocabulary
+	if err := tr.member.Ledger.Read(ctx, func(v *ledger.View) (err error) { vocabulary, err = tr.member.Reader.Vocabulary(v); return err }); err != nil {
+		tr.member.Log.Debug("failed to read the legal texts for a notice", "err", err)
 	}
-	told := tr.textsUnder(words.Baseline)
+	told := tr.textsUnder(vocabulary.Baseline)
 	n := notice{Author: entry.Author, Entry: entry.ID, At: at.UnixMilli(), Subject: q.Subject, Item: q.Item,
 		Views: q.Views, Params: q.Params, Outcome: outcome,
 		Purpose: q.Purpose, Matter: q.Matter, Case: q.Case.Case, Unit: q.Operator.Unit, Basis: basis.Basis, Statutes: basis.Statute, Retain: retain,
@@ -190,7 +190,7 @@ type Stats struct {
 
 // Stats counts the undelivered notices. It reads only the oldest and the deferred ones, and decrypts none.
 func (tr *Tracker) Stats() (s Stats, err error) {
-	now := tr.party.Clock()
+	now := tr.member.Clock()
 	all, errCount := tr.due.Count()
 	errOldest := tr.due.EachSince(time.Time{}, func(_ []byte, due time.Time) error {
 		if !due.After(now) {
@@ -207,10 +207,10 @@ func (tr *Tracker) Stats() (s Stats, err error) {
 // exchanges, and the cursor of the next, empty at the end. One whose deferral ends while
 // somebody turns the pages is on the next round's, and so is one about whose addressee a register cannot tell.
 func (tr *Tracker) Due(ctx context.Context, p exchange.Page) ([]exchange.OwedNotice, string, error) {
-	if err := tr.CheckHold(HoldAll); err != nil {
+	if err := tr.CheckHold(holdAll); err != nil {
 		return nil, "", err
 	}
-	now := tr.party.Clock()
+	now := tr.member.Clock()
 	return tr.noticePage(ctx, p, false, func(due time.Time) bool { return !due.After(now) })
 }
 
@@ -248,7 +248,7 @@ func (tr *Tracker) noticePage(ctx context.Context, p exchange.Page, withUnknown 
 		case exchange.Is(err, exchange.NotFound): // erased, or delivered since
 			err = nil
 		case exchange.Is(err, exchange.Internal): // one that cannot be read holds up no other
-			tr.party.Log.Warn("failed to read a due notice", "exchange", ids[i].String(), "err", err)
+			tr.member.Log.Warn("failed to read a due notice", "exchange", ids[i].String(), "err", err)
 			err = nil
 		}
 	}
@@ -257,15 +257,15 @@ func (tr *Tracker) noticePage(ctx context.Context, p exchange.Page, withUnknown 
 
 // Renderer returns a Renderer for the current state of the ledger.
 func (tr *Tracker) Renderer(ctx context.Context) (s Renderer, err error) {
-	s.self, s.contact = tr.party.Self, tr.contact
-	err = tr.party.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+	s.self, s.contact = tr.member.Self, tr.contact
+	err = tr.member.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		var base *policy.Baseline
-		s.words, base, err = tr.party.Vocabulary(v)
+		s.vocabulary, base, err = tr.member.Vocabulary(v)
 		s.texts = tr.textsUnder(base)
 		return err
 	})
 	if err == nil {
-		s.items, err = tr.party.Catalogue(ctx)
+		s.items, err = tr.member.Catalogue(ctx)
 	}
 	return s, err
 }
@@ -302,33 +302,33 @@ func (tr *Tracker) publicNotice(ctx context.Context, id ledger.ID, n notice, s R
 		return exchange.OwedNotice{}, fmt.Errorf("this build lacks the notice template %x: upgrade the node",
 			n.Template)
 	}
-	receipt, _, err := tr.party.Receipt(ctx, n.Author, n.Entry)
+	receipt, _, err := tr.member.Receipt(ctx, n.Author, n.Entry)
 	if err != nil {
 		return exchange.OwedNotice{}, err
 	}
 	out := exchange.OwedNotice{ID: id.String(), State: exchange.NoticeDue, Due: n.from(), Subject: n.Subject, Guardian: n.Guardian, Agent: n.Agent, Relative: n.Relative, Holder: n.Author,
-		Requester: tr.party.Self, Unit: n.Unit, Item: n.Item, Views: n.Views, Outcome: n.Outcome, Purpose: n.Purpose, Matter: n.Matter, Case: n.Case, Basis: string(n.Basis),
-		At: party.FromMillis(n.At), Retain: n.Retain, Receipt: receipt, Template: exchange.Template{Name: t.Name, Version: t.Version, Hash: fmt.Sprintf("%x", t.hash)},
+		Requester: tr.member.Self, Unit: n.Unit, Item: n.Item, Views: n.Views, Outcome: n.Outcome, Purpose: n.Purpose, Matter: n.Matter, Case: n.Case, Basis: string(n.Basis),
+		At: local.FromMillis(n.At), Retain: n.Retain, Receipt: receipt, Template: exchange.Template{Name: t.Name, Version: t.Version, Hash: fmt.Sprintf("%x", t.hash)},
 		Deferred: n.Deferred}
 	out.Text, out.TextEN = t.texts(n, s)
 	if len(n.parts) > 0 {
 		describeParts(&out, n, t, s)
 	}
-	if out.Due.After(tr.party.Clock()) {
+	if out.Due.After(tr.member.Clock()) {
 		out.State = exchange.NoticeDeferred
 	}
 	if d := n.Deferral; d != nil {
-		out.Deferral = &exchange.Deferral{Reason: d.Reason, Until: party.FromMillis(d.Until), Supervisor: d.Supervisor}
+		out.Deferral = &exchange.Deferral{Reason: d.Reason, Until: local.FromMillis(d.Until), Supervisor: d.Supervisor}
 	}
 	if d := n.Delivery; d != nil {
-		out.State, out.Delivery = exchange.NoticeDelivered, &exchange.Delivery{Channel: d.Channel, At: party.FromMillis(d.At)}
+		out.State, out.Delivery = exchange.NoticeDelivered, &exchange.Delivery{Channel: d.Channel, At: local.FromMillis(d.At)}
 	}
 	return out, nil
 }
 
 // Lock serialises changes to the notice of a request, including its erasure.
 func (tr *Tracker) Lock(id ledger.ID) (unlock func()) {
-	return tr.party.DB.Lock("notice\x00" + string(id[:]))
+	return tr.member.DB.Lock("notice\x00" + string(id[:]))
 }
 
 // changeNotice has change change a notice, and keeps it with the time from which it is
@@ -362,7 +362,7 @@ func (tr *Tracker) changeNotice(ctx context.Context, exchangeID string, change f
 			due = tr.dueAt(id, n.from())
 		}
 		tr.logNotice(exchangeID, n)
-		if err := tr.party.DB.Commit(append(due, kept...)...); err != nil {
+		if err := tr.member.DB.Commit(append(due, kept...)...); err != nil {
 			return none, err
 		}
 	}
@@ -375,9 +375,9 @@ func (tr *Tracker) changeNotice(ctx context.Context, exchangeID string, change f
 // could say that the person was told of it, and then no list has it any more.
 func (tr *Tracker) logNotice(exchangeID string, n notice) {
 	if d := n.Delivery; d != nil {
-		tr.party.Log.Info("notice delivered", "system", d.System, "exchange", exchangeID, "channel", d.Channel)
+		tr.member.Log.Info("notice delivered", "system", d.System, "exchange", exchangeID, "channel", d.Channel)
 	} else if d := n.Deferral; d != nil {
-		tr.party.Log.Info("notice deferred", "system", d.System, "exchange", exchangeID, "reason", string(d.Reason))
+		tr.member.Log.Info("notice deferred", "system", d.System, "exchange", exchangeID, "reason", string(d.Reason))
 	}
 }
 
@@ -390,7 +390,7 @@ func (tr *Tracker) MarkDelivered(ctx context.Context, system, id string, d excha
 			return false, nil
 		case n.Delivery != nil:
 			return false, noticeDone()
-		case d.At.After(tr.party.Clock().Add(grounds.ClockSkew)) || said.At < n.At-grounds.ClockSkew.Milliseconds():
+		case d.At.After(tr.member.Clock().Add(decision.ClockSkew)) || said.At < n.At-decision.ClockSkew.Milliseconds():
 			return false, noticeField("/at", "the delivery time is before the access or in the future",
 				"give the time at which the person was notified")
 		}
@@ -403,8 +403,8 @@ func (tr *Tracker) MarkDelivered(ctx context.Context, system, id string, d excha
 // it is due again: the law says how far ahead that may be.
 func (tr *Tracker) Defer(ctx context.Context, system, id string, d exchange.Deferral) (exchange.OwedNotice, error) {
 	said := deferral{Reason: d.Reason, Until: d.Until.UnixMilli(), Supervisor: d.Supervisor, System: system}
-	now := tr.party.Clock()
-	law, err := tr.party.Law(ctx)
+	now := tr.member.Clock()
+	law, err := tr.member.Law(ctx)
 	if err != nil {
 		return exchange.OwedNotice{}, err
 	}
@@ -421,7 +421,7 @@ func (tr *Tracker) Defer(ctx context.Context, system, id string, d exchange.Defe
 			return false, noticeField("/until", "the date is in the past, or more than "+law.NoticeDeferred.String()+
 				" ahead", "give the date of the next review")
 		}
-		approver, err := tr.party.ActiveTicket(ctx, "broker.Notices", "/supervisor", d.Supervisor, true)
+		approver, err := tr.member.ActiveTicket(ctx, "broker.Notices", "/supervisor", d.Supervisor, true)
 		if err != nil {
 			return false, err
 		}

@@ -7,18 +7,18 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/lifecycle"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
 // The names of holds after a restore.
 const (
-	// HoldAll means that the node cannot tell which notices were deferred after the backup, so it lists none as due.
-	HoldAll = "notices"
-	// HoldErased is followed by the index of an erased access. If its notice was undelivered, that is lost.
-	HoldErased = "notice:"
+	// holdAll means that the node cannot tell which notices were deferred after the backup, so it lists none as due.
+	holdAll = "notices"
+	// holdErased is followed by the index of an erased access. If its notice was undelivered, that is lost.
+	holdErased = "notice:"
 )
 
 // lostApprover stands for the supervisor of a deferral that has come back from a mark, which has no room for a name.
@@ -40,7 +40,7 @@ func (tr *Tracker) markDeferral(ctx context.Context, exchangeID string, n notice
 	}
 	for _, id := range ids {
 		mark := lifecycle.Mark{Topic: deferralTopics()[d.Reason], ID: id, Value: d.Until}
-		if err := tr.party.Mark(ctx, mark); err != nil {
+		if err := tr.member.Mark(ctx, mark); err != nil {
 			return err
 		}
 	}
@@ -55,7 +55,7 @@ func (tr *Tracker) reconcile(ctx context.Context, restore lifecycle.Restore) ([]
 				continue
 			}
 			d := deferral{Reason: reason, Until: m.Value, Supervisor: lostApprover}
-			if err := tr.deferAgain(m.ID, d); err != nil {
+			if err := tr.repeatDeferral(m.ID, d); err != nil {
 				return nil, err
 			}
 		}
@@ -66,13 +66,13 @@ func (tr *Tracker) reconcile(ctx context.Context, restore lifecycle.Restore) ([]
 	}
 	undelivered, err := tr.due.Count()
 	if !restore.AllMarked && undelivered+newer > 0 {
-		holds = append(holds, HoldAll)
+		holds = append(holds, holdAll)
 	}
 	return holds, err
 }
 
-// deferAgain applies a deferral, or keeps it for Recover if the notice is newer than the backup.
-func (tr *Tracker) deferAgain(id ledger.ID, d deferral) error {
+// repeatDeferral applies a deferral, or keeps it for Recover if the notice is newer than the backup.
+func (tr *Tracker) repeatDeferral(id ledger.ID, d deferral) error {
 	defer tr.Lock(id)()
 	n, known, err := tr.notices.Get(id[:])
 	switch {
@@ -81,7 +81,7 @@ func (tr *Tracker) deferAgain(id ledger.ID, d deferral) error {
 	case !known:
 		return tr.deferred.Put(deferredKey(id), d)
 	case !n.Within.IsZero():
-		return tr.deferAgain(n.Within, d)
+		return tr.repeatDeferral(n.Within, d)
 	case n.Delivery != nil || n.Deferral != nil && n.Deferral.Until == d.Until:
 		return nil
 	}
@@ -93,24 +93,24 @@ func (tr *Tracker) deferAgain(id ledger.ID, d deferral) error {
 // surveyNewer counts the responses that this department has received from a ledger index on. It also returns a hold
 // for each that has been erased and whose notice may be owed: no member has its detail, so nobody knows whom to notify.
 func (tr *Tracker) surveyNewer(ctx context.Context, first uint64) (responses int, holds []string, err error) {
-	base, err := tr.party.Baseline(ctx)
+	base, err := tr.member.Baseline(ctx)
 	if err != nil {
 		return 0, nil, err
 	}
-	isCourt := base != nil && slices.Contains(base.Courts, tr.party.Self)
-	for index := first; index < tr.party.Ledger.Verified() && ctx.Err() == nil; index++ {
-		leaf, e, err := tr.party.EntryAt(index)
+	isCourt := base != nil && slices.Contains(base.Courts, tr.member.Self)
+	for index := first; index < tr.member.Ledger.Verified() && ctx.Err() == nil; index++ {
+		leaf, e, err := tr.member.EntryAt(index)
 		if err != nil && !errors.Is(err, ledger.ErrArchived) {
 			return 0, nil, err
 		}
 		a := e.Access
-		if a == nil || a.Requester != tr.party.Self || a.Outcome == exchange.Refused ||
+		if a == nil || a.Requester != tr.member.Self || a.Outcome == exchange.Refused ||
 			leaf.Result != ledger.Committed {
 			continue
 		}
 		responses++
-		erasure, erased, errErased := tr.party.Ledger.Erased(e.Author, e.ID)
-		detail, _, errStored := tr.party.Bodies.Get(party.BodyKey(e.Author, e.ID)) // together with its notice
+		erasure, erased, errErased := tr.member.Ledger.Erased(e.Author, e.ID)
+		detail, _, errStored := tr.member.Bodies.Get(local.BodyKey(e.Author, e.ID)) // together with its notice
 		if err := errors.Join(errErased, errStored); err != nil {
 			return 0, nil, err
 		}
@@ -122,7 +122,7 @@ func (tr *Tracker) surveyNewer(ctx context.Context, first uint64) (responses int
 			return 0, nil, err
 		}
 		if isCourt || !expired { // otherwise a node without a backup would get a hold for each of its old accesses
-			holds = append(holds, fmt.Sprint(HoldErased, index))
+			holds = append(holds, fmt.Sprint(holdErased, index))
 		}
 	}
 	return responses, holds, ctx.Err()
@@ -130,7 +130,7 @@ func (tr *Tracker) surveyNewer(ctx context.Context, first uint64) (responses int
 
 // hasExpired reports whether an erasure was made because the retention period of its access had ended.
 func (tr *Tracker) hasExpired(erasure uint64) (bool, error) {
-	_, e, err := tr.party.EntryAt(erasure)
+	_, e, err := tr.member.EntryAt(erasure)
 	if errors.Is(err, ledger.ErrArchived) {
 		return false, nil
 	}
@@ -138,8 +138,8 @@ func (tr *Tracker) hasExpired(erasure uint64) (bool, error) {
 }
 
 // Recover owes the notice of an access again, if a restore has lost it. q is this department's request.
-func (tr *Tracker) Recover(ctx context.Context, q grounds.Request, access ledger.Entry) error {
-	leaf, _, err := tr.party.Access(access.Author, access.ID)
+func (tr *Tracker) Recover(ctx context.Context, q decision.Request, access ledger.Entry) error {
+	leaf, _, err := tr.member.Access(access.Author, access.ID)
 	if err != nil || leaf.Result != ledger.Committed || access.Access.Outcome == exchange.Refused {
 		return err
 	}
@@ -160,5 +160,5 @@ func (tr *Tracker) Recover(ctx context.Context, q grounds.Request, access ledger
 	if err != nil || len(changes) == 0 {
 		return err
 	}
-	return tr.party.DB.Commit(append(changes, tr.deferred.Unset(deferredKey(q.ID)))...)
+	return tr.member.DB.Commit(append(changes, tr.deferred.Unset(deferredKey(q.ID)))...)
 }

@@ -89,7 +89,7 @@ func (w SheetWriter) write(form string, values ...string) string {
 		"lead", w.asking(w.about.Unit), "until", w.clock(w.about.NotAfter), "withdraw", w.Withdrawal())...)
 }
 
-func (w SheetWriter) dept(d exchange.Dept) string { return w.term(w.words.Depts, string(d)) }
+func (w SheetWriter) dept(d exchange.Dept) string { return w.term(w.vocabulary.Depts, string(d)) }
 
 // Withdrawal returns the sentence about how to withdraw.
 func (w SheetWriter) Withdrawal() string {
@@ -105,7 +105,7 @@ func (w SheetWriter) Header(name string, s exchange.Subject) string {
 func (w SheetWriter) Main(r authority.Record, retain string) string {
 	purposes := make([]string, len(r.Purposes))
 	for i, code := range r.Purposes {
-		purposes[i] = w.term(w.words.Purposes, string(code))
+		purposes[i] = w.term(w.vocabulary.Purposes, string(code))
 	}
 	return w.record(w.form.Main, r, "purposes", strings.Join(purposes, w.Comma), "reads", fmt.Sprint(r.Use.MaxReads),
 		"retain", w.span(retain))
@@ -142,7 +142,7 @@ func (w SheetWriter) Names(q exchange.Question) map[string]string {
 	item := w.item(q.Holder, q.Item)
 	names := map[string]string{string(q.Holder): w.dept(q.Holder), string(q.Matter): w.about.Title,
 		string(q.Item):    w.named(item.Title, item.TitleEN, string(q.Item)),
-		string(q.Purpose): w.term(w.words.Purposes, string(q.Purpose))}
+		string(q.Purpose): w.term(w.vocabulary.Purposes, string(q.Purpose))}
 	for _, v := range q.Views {
 		f, _ := item.Field(v.Field)
 		names[string(v.Field)] = w.named(f.Label(), f.LabelEN(), string(v.Field))

@@ -15,7 +15,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/policy"
 	"xinqiao/policy/profile"
 	"xinqiao/policy/rule"
@@ -123,11 +123,11 @@ func (tr *Tracker) template(hash gm.Digest) *template {
 // A Renderer fills in texts. It takes display names from the ledger, and those of an item only from its holder's
 // catalogue, so that no other department can influence what people read.
 type Renderer struct {
-	words   rule.Vocabulary
-	items   []exchange.CatalogueItem
-	self    exchange.Dept
-	contact string
-	texts   texts
+	vocabulary rule.Vocabulary
+	items      []exchange.CatalogueItem
+	self       exchange.Dept
+	contact    string
+	texts      texts
 }
 
 func (s Renderer) item(holder exchange.Dept, item exchange.Item) exchange.CatalogueItem {
@@ -220,7 +220,7 @@ func (s speaker) minor(v exchange.MinorsView) string {
 
 // asking names this department, and the part of it that asks.
 func (s speaker) asking(u exchange.Unit) string {
-	return strings.TrimSpace(s.term(s.words.Depts, string(s.self)) + " " + string(u))
+	return strings.TrimSpace(s.term(s.vocabulary.Depts, string(s.self)) + " " + string(u))
 }
 
 // reach is where people turn to.
@@ -240,17 +240,17 @@ func (s speaker) noticeValues(n notice) []string {
 	for _, d := range n.Statutes {
 		statutes = append(statutes, fmt.Sprintf("%s %s %s", d.Act, d.Article, d.Duty))
 	}
-	holder := s.term(s.words.Depts, string(n.Author))
+	holder := s.term(s.vocabulary.Depts, string(n.Author))
 	title, fields := s.shown(n.Author, n.Item, n.Views)
 	title += s.period(n.Author, n.Item, n.Params)
 	outcome := s.Outcomes[n.Outcome]
 	if n.Watch {
 		outcome = s.pick(s.texts.consents[policy.LangZH].Changed, s.texts.consents[policy.LangEN].Changed)
 	}
-	return []string{"requester", s.asking(n.Unit), "holder", holder, "time", s.clock(party.FromMillis(n.At)),
+	return []string{"requester", s.asking(n.Unit), "holder", holder, "time", s.clock(local.FromMillis(n.At)),
 		"item", title,
 		"outcome", fill(outcome, "holder", holder, "fields", fields),
-		"purpose", s.term(s.words.Purposes, string(n.Purpose)), "matter", s.term(s.words.Matters, string(n.Matter)), "case", string(n.Case),
+		"purpose", s.term(s.vocabulary.Purposes, string(n.Purpose)), "matter", s.term(s.vocabulary.Matters, string(n.Matter)), "case", string(n.Case),
 		"basis", fill(s.Bases[n.Basis],
 			"statutes", strings.Join(statutes, s.Comma)), "minor", s.minor(n.MinorsView), "retain", s.span(n.Retain),
 		"entry", n.Entry.String(), "contact", s.reach()}
@@ -270,7 +270,7 @@ func fill(form string, values ...string) string {
 // anything there.
 func (w *wording) span(duration string) string {
 	var parts []string
-	for n, unit := range party.PeriodParts(duration) {
+	for n, unit := range local.PeriodParts(duration) {
 		form := w.Units[unit][1]
 		if n == 1 {
 			form = w.Units[unit][0]

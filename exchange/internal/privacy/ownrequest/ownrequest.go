@@ -10,7 +10,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -23,7 +23,7 @@ const OpRelay = "own-request"
 
 // Config is what a Service needs. Every field is required.
 type Config struct {
-	Party    *party.Party
+	Member   *local.Member
 	Consents *consent.Manager
 	// Ask makes an exchange without storing its answer.
 	Ask  func(context.Context, exchange.Question) (a exchange.Answer, certificate []byte, err error)
@@ -84,7 +84,7 @@ type Answer struct {
 // Ask registers a request's legal basis and makes the exchange. A denial is an error with its reasons.
 func (s *Service) Ask(ctx context.Context, r Request) (Answer, error) {
 	ask := s.ask
-	if r.Requester != s.cfg.Party.Self {
+	if r.Requester != s.cfg.Member.Self {
 		ask = s.askThroughRelay
 	}
 	a, err := ask(ctx, r)
@@ -141,7 +141,7 @@ func (s *Service) Relay(ctx context.Context, from exchange.Dept, request []byte)
 		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Err: err,
 			Msg: "a member relays only requests for the sender's own items"}
 	}
-	if err := s.cfg.Party.Recheck(ctx, func() error {
+	if err := s.cfg.Member.Recheck(ctx, func() error {
 		_, err := s.Routes(ctx, r.Holder, r.Item, r.Subject.Kind, Exactly(r.Views))
 		return err
 	}); err != nil {
@@ -162,6 +162,6 @@ func Is(number exchange.Case, signed []byte) bool {
 	if !strings.HasPrefix(string(number), casePrefix) { // spares decoding every other request
 		return false
 	}
-	q, err := party.ReadUnverified(signed)
+	q, err := local.ReadUnverified(signed)
 	return err == nil && q.OwnRequest() != nil
 }

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/catalogue"
@@ -39,35 +39,36 @@ func Exactly(views []exchange.View) Selector {
 func (s *Service) Routes(ctx context.Context, holder exchange.Dept, item exchange.Item, about exchange.SubjectKind,
 	pick Selector) ([]Route, error) {
 	var f finder
-	err := s.cfg.Party.Ledger.Read(ctx, func(v *ledger.View) error {
-		f = finder{party: s.cfg.Party, view: v, about: about, pick: pick,
-			missing: "the holder has no rule in force that permits subject_request to " + string(s.cfg.Party.Self)}
+	err := s.cfg.Member.Ledger.Read(ctx, func(v *ledger.View) error {
+		f = finder{member: s.cfg.Member, view: v, about: about, pick: pick,
+			missing: "the holder has no rule in force that permits subject_request to " + string(s.cfg.Member.Self)}
 		return f.search(holder, item)
 	})
 	if err != nil || len(f.routes) > 0 {
-		return f.routes, party.LedgerError("ownrequest.Routes", err)
+		return f.routes, local.LedgerError("ownrequest.Routes", err)
 	}
 	return nil, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownItem,
 		Msg: f.missing, Hint: "see xinqiao manual privacy/own-records"}
 }
 
 type finder struct {
-	party *party.Party
-	view  *ledger.View
-	about exchange.SubjectKind
-	pick  Selector
+	member *local.Member
+	view   *ledger.View
+	about  exchange.SubjectKind
+	pick   Selector
 
 	routes  []Route
 	missing string // the last obstacle
 }
 
 func (f *finder) search(holder exchange.Dept, item exchange.Item) error {
-	words, err := f.party.Reader.Words(f.view)
-	if err != nil || words.Baseline == nil || !slices.Contains(words.Baseline.Bases, exchange.BasisSubjectRequest) {
+	vocabulary, err := f.member.Reader.Vocabulary(f.view)
+	if err != nil || vocabulary.Baseline == nil || !slices.Contains(vocabulary.Baseline.Bases,
+		exchange.BasisSubjectRequest) {
 		f.missing = "the baseline's bases lack subject_request"
 		return err
 	}
-	rules := f.rules(holder, item, words)
+	rules := f.rules(holder, item, vocabulary)
 	now := f.view.Now()
 	for i := range rules {
 		rule := &rules[i]
@@ -76,7 +77,7 @@ func (f *finder) search(holder exchange.Dept, item exchange.Item) error {
 			continue
 		}
 		for _, to := range rule.To {
-			if to.Dept == f.party.Self || holder == f.party.Self {
+			if to.Dept == f.member.Self || holder == f.member.Self {
 				f.add(rule, to)
 			}
 		}
@@ -85,29 +86,29 @@ func (f *finder) search(holder exchange.Dept, item exchange.Item) error {
 }
 
 // rules returns none of a bundle that cannot be read: it permits nothing.
-func (f *finder) rules(holder exchange.Dept, item exchange.Item, words grounds.Words) []policy.Rule {
+func (f *finder) rules(holder exchange.Dept, item exchange.Item, vocabulary decision.Vocabulary) []policy.Rule {
 	if item == "" {
-		all, _ := f.party.Reader.Bundle(f.view, f.view.Fact(ledger.FactRules, string(holder)), words)
+		all, _ := f.member.Reader.Bundle(f.view, f.view.Fact(ledger.FactRules, string(holder)), vocabulary)
 		return all.Rules
 	}
-	rules, _ := f.party.Reader.RulesOf(f.view, holder, item, words)
+	rules, _ := f.member.Reader.RulesOf(f.view, holder, item, vocabulary)
 	return rules
 }
 
 // add adds the route to a recipient, with the first of the rule's purposes that opens anything.
 func (f *finder) add(rule *policy.Rule, to policy.Recipient) {
-	item, _ := f.party.Reader.Holdings(f.view, rule.Provider).Item(rule.Item)
+	item, _ := f.member.Reader.Holdings(f.view, rule.Provider).Item(rule.Item)
 	permitted := func(v exchange.View) bool {
 		return slices.ContainsFunc(rule.Fields[v.Field], func(p exchange.View) bool { return p.Covers(v) })
 	}
-	q := grounds.Request{Holder: rule.Provider, Requester: to.Dept, Item: rule.Item,
+	q := decision.Request{Holder: rule.Provider, Requester: to.Dept, Item: rule.Item,
 		Views: f.pick(item, rule, permitted)}
 	if len(q.Views) == 0 || item.Table != nil {
 		f.missing = "rule " + rule.ID + " does not permit the fields that are needed"
 		return
 	}
 	for _, q.Purpose = range rule.Purposes {
-		read, _ := f.party.Reader.Read(f.view, q) // the holder's denial names what cannot be read
+		read, _ := f.member.Reader.Read(f.view, q) // the holder's denial names what cannot be read
 		views := f.pick(item, rule, func(v exchange.View) bool { return permitted(v) && f.opens(read, v) })
 		if len(views) > 0 {
 			f.routes = append(f.routes, Route{Item: item, Rule: rule, Request: Request{Requester: to.Dept,
@@ -118,7 +119,7 @@ func (f *finder) add(rule *policy.Rule, to policy.Recipient) {
 }
 
 // opens reports whether the layers besides the rule admit a view.
-func (f *finder) opens(read grounds.Reading, v exchange.View) bool {
+func (f *finder) opens(read decision.Reading, v exchange.View) bool {
 	facts := read.Facts
 	facts.Views = []exchange.View{v}
 	what := fmt.Sprintf("%s of %s for the purpose %s", v.Field, facts.Item, facts.Purpose)

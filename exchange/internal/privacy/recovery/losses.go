@@ -144,7 +144,7 @@ func (s *Survey) addFact(author exchange.Dept, f *ledger.FactChange, l Loss) {
 			s.losses.Lost = append(s.losses.Lost, l)
 		}
 	case ledger.FactStatus:
-		if list, err := material.DecodeStandings(f.Content); err == nil && author == s.self {
+		if list, err := material.DecodeStatusList(f.Content); err == nil && author == s.self {
 			s.addStatuses(list, l)
 		}
 	case ledger.FactRules, ledger.FactRestrictions, ledger.FactRoster, ledger.FactCatalogue, ledger.FactMatters,
@@ -156,7 +156,7 @@ func (s *Survey) addFact(author exchange.Dept, f *ledger.FactChange, l Loss) {
 	}
 }
 
-func (s *Survey) addStatuses(list material.Standings, l Loss) {
+func (s *Survey) addStatuses(list material.StatusList, l Loss) {
 	for id := range slices.Chunk(slices.Concat(list.Suspended, list.Revoked, list.Replaced, list.Resumed), 16) {
 		if state, _ := list.Of([16]byte(id)); s.statuses[[16]byte(id)].state != state {
 			s.statuses[[16]byte(id)] = status{l, state}
@@ -195,7 +195,7 @@ func (s *Survey) Losses(before []byte, restored func(ledger.FactType) bool) (Los
 }
 
 func (s *Survey) lostLicences(before []byte) (lost []Loss, err error) {
-	if known, err := material.DecodeStandings(before); err == nil {
+	if known, err := material.DecodeStatusList(before); err == nil {
 		maps.DeleteFunc(s.statuses, func(id [16]byte, now status) bool {
 			state, listed := known.Of(id)
 			return listed && state == now.state

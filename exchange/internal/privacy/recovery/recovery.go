@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -51,7 +51,7 @@ type Service struct {
 	// AwaitCheck fails until the node knows whether it has lost records. A node replaces it before it serves requests.
 	AwaitCheck func() error
 
-	party     *party.Party
+	member    *local.Member
 	cfg       Config
 	marker    records.Table[uint64]
 	attempted chan struct{} // closed once every peer has been asked
@@ -79,8 +79,8 @@ func Schedule(db *records.DB, size uint64) error {
 }
 
 // New returns a Service and declares its table.
-func New(p *party.Party, cfg Config) *Service {
-	return &Service{party: p, cfg: cfg, marker: newMarker(p.DB), attempted: make(chan struct{}),
+func New(p *local.Member, cfg Config) *Service {
+	return &Service{member: p, cfg: cfg, marker: newMarker(p.DB), attempted: make(chan struct{}),
 		unreachable: map[exchange.Dept]bool{}, Record: NewRecord(p.DB), AwaitCheck: func() error { return nil }}
 }
 
@@ -115,7 +115,7 @@ func (s *Service) Run(ctx context.Context, peers Peers) {
 			return
 		}
 		if !warned {
-			s.party.Log.Warn("recovery after the restore is incomplete; retrying", "err", err)
+			s.member.Log.Warn("recovery after the restore is incomplete; retrying", "err", err)
 		}
 		select {
 		case <-ctx.Done():
@@ -140,7 +140,7 @@ func (r *run) attempt(ctx context.Context) error {
 		return err
 	}
 	if r.missing == nil {
-		r.party.Crash("recovery-before-scan")
+		r.member.Crash("recovery-before-scan")
 		if r.missing, err = r.scan(ctx, first); err != nil {
 			return err
 		}
@@ -170,36 +170,36 @@ func (r *run) attempt(ctx context.Context) error {
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	r.party.Log.Info("recovery after the restore is complete", "details", r.recovered, "unavailable", r.lost)
+	r.member.Log.Info("recovery after the restore is complete", "details", r.recovered, "unavailable", r.lost)
 	return r.marker.Delete([]byte(markerKey))
 }
 
 // scan lists this department's accesses from an index on whose details are not stored here.
 func (r *run) scan(ctx context.Context, first uint64) (map[exchange.Dept][]uint64, error) {
-	if err := r.party.CatchUp(ctx); err != nil {
+	if err := r.member.CatchUp(ctx); err != nil {
 		return nil, err
 	}
 	if err := r.cfg.Revisit(ctx, first); err != nil {
 		return nil, err
 	}
 	missing := map[exchange.Dept][]uint64{}
-	for index, end := first, r.party.Ledger.Verified(); index < end && ctx.Err() == nil; index++ {
-		leaf, e, err := r.party.EntryAt(index)
+	for index, end := first, r.member.Ledger.Verified(); index < end && ctx.Err() == nil; index++ {
+		leaf, e, err := r.member.EntryAt(index)
 		if errors.Is(err, ledger.ErrArchived) {
 			continue
 		} else if err != nil {
 			return nil, err
 		}
-		other, ok := otherParty(r.party.Self, e)
+		other, ok := otherParty(r.member.Self, e)
 		if !ok || leaf.Result != ledger.Committed {
 			continue
 		}
-		if _, erased, err := r.party.Ledger.Erased(e.Author, e.ID); err != nil {
+		if _, erased, err := r.member.Ledger.Erased(e.Author, e.ID); err != nil {
 			return nil, err
 		} else if erased { // nobody has its detail, so nobody is awaited for it
 			continue
 		}
-		if _, stored, err := r.party.Bodies.Get(party.BodyKey(e.Author, e.ID)); err != nil {
+		if _, stored, err := r.member.Bodies.Get(local.BodyKey(e.Author, e.ID)); err != nil {
 			return nil, err
 		} else if !stored || r.isTable(e) { // a requester stores a table's index later than its detail
 			missing[other] = append(missing[other], index)
@@ -222,7 +222,7 @@ func otherParty(self exchange.Dept, e ledger.Entry) (exchange.Dept, bool) {
 
 // fetchAll fetches and stores details from dept. With an error it returns the indices that are left.
 func (r *run) fetchAll(ctx context.Context, dept exchange.Dept, indices []uint64) ([]uint64, error) {
-	if len(indices) > 0 && !slices.Contains(r.party.Ledger.Members(), dept) {
+	if len(indices) > 0 && !slices.Contains(r.member.Ledger.Members(), dept) {
 		if err := r.giveUp(dept); err != nil {
 			return indices, err
 		}
@@ -248,11 +248,11 @@ func (r *run) store(ctx context.Context, indices []uint64, details [][]byte) err
 	var entries []ledger.Entry
 	var changes []records.Change
 	for i, sealed := range details {
-		_, e, err := r.party.EntryAt(indices[i])
+		_, e, err := r.member.EntryAt(indices[i])
 		if err != nil {
 			return err
 		}
-		body, _, commitment, err := r.party.UnsealBody(e.ID, sealed)
+		body, _, commitment, err := r.member.UnsealBody(e.ID, sealed)
 		if exchange.Is(err, exchange.Unavailable) {
 			return err // the keys are away
 		}
@@ -266,10 +266,10 @@ func (r *run) store(ctx context.Context, indices []uint64, details [][]byte) err
 			return err
 		}
 		entries, changes = append(entries, e), append(changes,
-			r.party.Bodies.Set(party.BodyKey(e.Author, e.ID), sealed))
+			r.member.Bodies.Set(local.BodyKey(e.Author, e.ID), sealed))
 	}
 	if len(changes) > 0 {
-		if err := r.party.DB.Commit(changes...); err != nil {
+		if err := r.member.DB.Commit(changes...); err != nil {
 			return err
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/event"
 	"xinqiao/exchange/internal/core/lifecycle"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -101,14 +101,14 @@ func (s *Service) announce(ctx context.Context, _ lifecycle.Restore) ([]string, 
 
 // Announce journals an event for all systems if the ledger shows that events were lost with the node.
 func (s *Service) Announce(ctx context.Context, state State) error {
-	for index, self := state.Entries, s.party.Self; index < s.party.Ledger.Verified() && ctx.Err() == nil; index++ {
-		_, e, err := s.party.EntryAt(index)
+	for index, self := state.Entries, s.member.Self; index < s.member.Ledger.Verified() && ctx.Err() == nil; index++ {
+		_, e, err := s.member.EntryAt(index)
 		if err != nil && !errors.Is(err, ledger.ErrArchived) {
 			return err
 		}
 		if _, own := otherParty(self, e); own || e.Fact != nil && (e.Fact.Grantee == self || e.Fact.Provider == self) {
-			return s.party.Journal.Commit([]event.Draft{{Type: exchange.EventNodeRestored, Audience: event.Everyone(),
-				Ref: party.FromMillis(state.BackupAt).Format(time.RFC3339), Key: fmt.Sprint(state.RestoredAt)}})
+			return s.member.Journal.Commit([]event.Draft{{Type: exchange.EventNodeRestored, Audience: event.Everyone(),
+				Ref: local.FromMillis(state.BackupAt).Format(time.RFC3339), Key: fmt.Sprint(state.RestoredAt)}})
 		}
 	}
 	return ctx.Err()

@@ -22,7 +22,7 @@ func (s *Service) tablePart(from exchange.Dept, index uint64, n uint32) ([]byte,
 	if sealed, err := s.detailFor(from, index); len(sealed) == 0 {
 		return nil, err
 	}
-	leaf, e, err := s.party.EntryAt(index)
+	leaf, e, err := s.member.EntryAt(index)
 	if err != nil || leaf.Result != ledger.Committed { // a stale entry has released nothing
 		return nil, err
 	}
@@ -31,7 +31,7 @@ func (s *Service) tablePart(from exchange.Dept, index uint64, n uint32) ([]byte,
 
 // isTable reports whether the stored detail of an access is that of a table or a match.
 func (s *Service) isTable(e ledger.Entry) bool {
-	raw, _, _ := s.party.Body(e.Author, e.ID) // an unreadable detail must not stop the recovery of others
+	raw, _, _ := s.member.Body(e.Author, e.ID) // an unreadable detail must not stop the recovery of others
 	body, err := ledger.ReadBody(raw)
 	return err == nil && body.Subject.Kind.IsGroup()
 }
@@ -41,7 +41,7 @@ func (r *run) recoverTable(ctx context.Context, index uint64, e ledger.Entry, bo
 	if !body.Subject.Kind.IsGroup() {
 		return nil
 	}
-	other, _ := otherParty(r.party.Self, e)
+	other, _ := otherParty(r.member.Self, e)
 	return r.cfg.Tables.Recover(e.Author, e.ID, func(n uint32) ([]byte, error) {
 		return r.peers.Details(ctx, other, canon.MustMarshal(detailsRequest{Indices: []uint64{index}, TablePart: n + 1}))
 	})

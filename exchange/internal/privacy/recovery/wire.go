@@ -36,7 +36,7 @@ func (s *Service) Details(ctx context.Context, from exchange.Dept, request []byt
 		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Details", Err: err,
 			Msg: fmt.Sprintf("want 1 to %d ledger indices", maxDetails)}
 	}
-	if err := s.party.CatchUp(ctx); err != nil { // so that no erased detail is sent
+	if err := s.member.CatchUp(ctx); err != nil { // so that no erased detail is sent
 		return nil, err
 	}
 	if q.TablePart > 0 {
@@ -58,14 +58,14 @@ func (s *Service) Details(ctx context.Context, from exchange.Dept, request []byt
 }
 
 func (s *Service) detailFor(dept exchange.Dept, index uint64) ([]byte, error) {
-	_, e, err := s.party.EntryAt(index)
+	_, e, err := s.member.EntryAt(index)
 	if errors.Is(err, ledger.ErrNotFound) || errors.Is(err, ledger.ErrArchived) {
 		return nil, nil
 	}
-	if other, ok := otherParty(s.party.Self, e); err != nil || !ok || other != dept {
+	if other, ok := otherParty(s.member.Self, e); err != nil || !ok || other != dept {
 		return nil, err
 	}
-	sealed, ok, err := s.party.SealedBody(e.Author, e.ID)
+	sealed, ok, err := s.member.SealedBody(e.Author, e.ID)
 	if !ok {
 		return nil, err
 	}

@@ -12,7 +12,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/exchange/internal/privacy/ownrequest"
 	"xinqiao/ledger"
@@ -22,7 +22,7 @@ import (
 
 // Config is what a Service needs. Every field is required.
 type Config struct {
-	Party    *party.Party
+	Member   *local.Member
 	Requests *ownrequest.Service
 	Send     func(ctx context.Context, to exchange.Dept, op string, request []byte) ([]byte, error)
 	// StillRelated reads this department's register again, for a confirmation that it has given.
@@ -56,7 +56,7 @@ func (s *Service) ConfirmFor(ctx context.Context, clerk exchange.Operator, subje
 			Msg:  "without evidence of the relationship, an officer has to ask the register",
 			Hint: "name the responsible officer, or send the evidence"}
 	}
-	if _, err := s.cfg.Party.ActiveTicket(ctx, "relationship.Confirm", "/officers", clerk, false); err != nil {
+	if _, err := s.cfg.Member.ActiveTicket(ctx, "relationship.Confirm", "/officers", clerk, false); err != nil {
 		return nil, err
 	}
 	return s.Confirm(ctx, Claim{Subject: subject, Actor: actor, Until: until, Clerk: clerk})
@@ -65,7 +65,7 @@ func (s *Service) ConfirmFor(ctx context.Context, clerk exchange.Operator, subje
 // Confirm asks each register that could know the relationship, until one confirms it. If one of them could not be
 // asked, that is the error; otherwise it is consent.NotConfirmed.
 func (s *Service) Confirm(ctx context.Context, c Claim) (*exchange.RelationshipRef, error) {
-	p := s.cfg.Party
+	p := s.cfg.Member
 	if err := cmp.Or(p.CheckSubject(c.Subject), p.CheckSubject(c.Actor)); err != nil {
 		return nil, err
 	}
@@ -115,9 +115,9 @@ func (s *Service) complete(ctx context.Context, r *ownrequest.Request, c Claim) 
 	r.Subject = c.Subject
 	r.NotAfter = c.Until.Unix()
 	r.Clerk = c.Clerk
-	r.Own = authority.OwnRequest{Actor: c.Actor, Secret: party.Nonce(), Login: c.Login, Proof: c.Proof}
+	r.Own = authority.OwnRequest{Actor: c.Actor, Secret: local.Nonce(), Login: c.Login, Proof: c.Proof}
 	r.ID = ledger.NewID()
-	if c.Clerk == "" || r.Requester == s.cfg.Party.Self {
+	if c.Clerk == "" || r.Requester == s.cfg.Member.Self {
 		return nil
 	}
 	if r.Own.Proof, err = s.token(r.ID, c.Subject, c.Actor); err != nil {
@@ -128,7 +128,7 @@ func (s *Service) complete(ctx context.Context, r *ownrequest.Request, c Claim) 
 }
 
 func (s *Service) token(id ledger.ID, subject, actor exchange.Subject) ([]byte, error) {
-	tag, err := s.cfg.Party.Keys.LocalTag("relationship", canon.MustMarshal([]any{id, subject, actor}))
+	tag, err := s.cfg.Member.Keys.LocalTag("relationship", canon.MustMarshal([]any{id, subject, actor}))
 	return tag[:], err
 }
 

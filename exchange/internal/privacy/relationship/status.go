@@ -23,17 +23,17 @@ type statusRequest struct {
 
 // registers lists the registers that could confirm a relationship now, each with its current holder.
 func (s *Service) registers(ctx context.Context, subject, actor exchange.Subject) ([]policy.Relationship, error) {
-	base, err := s.cfg.Party.Baseline(ctx)
+	base, err := s.cfg.Member.Baseline(ctx)
 	if err != nil || base == nil {
 		return nil, err
 	}
-	moved, err := s.cfg.Party.Successions(ctx)
+	moved, err := s.cfg.Member.Successions(ctx)
 	if err != nil {
 		return nil, err
 	}
 	var list []policy.Relationship
 	for _, r := range base.Relationships {
-		if r.Applies(base.Law, subject, actor, s.cfg.Party.Clock()) {
+		if r.Applies(base.Law, subject, actor, s.cfg.Member.Clock()) {
 			r.Holder = moved.Holder(r.Holder, r.Item)
 			list = append(list, r)
 		}
@@ -73,7 +73,7 @@ func (s *Service) Status(ctx context.Context, _ exchange.Dept, request []byte) (
 		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Err: err,
 			Msg: "the request is malformed"}
 	}
-	if err := s.cfg.Party.Sync(ctx); err != nil {
+	if err := s.cfg.Member.Sync(ctx); err != nil {
 		return nil, err
 	}
 	if related, err := s.cfg.StillRelated(ctx, q.Ref, q.Subject, q.Actor); err != nil || !related {

@@ -58,7 +58,7 @@ func (u *ofdUpdate) stampDocument(ctx context.Context, name string) error {
 		return ErrDamaged
 	}
 	for _, page := range doc.Root.First("Pages").All("Page") {
-		if u.pages++; u.pages > MaxPages {
+		if u.pages++; u.pages > maxPages {
 			return ErrPages
 		}
 		if err := cmp.Or(ctx.Err(), u.stampPage(page, name, common)); err != nil {

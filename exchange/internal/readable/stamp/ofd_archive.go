@@ -113,7 +113,7 @@ func (a *archive) bytes() ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		if out.Len() > MaxSize+ofd.MaxKept { // entries can overlap
+		if out.Len() > maxSize+ofd.MaxKept { // entries can overlap
 			return nil, ErrTooLarge
 		}
 	}

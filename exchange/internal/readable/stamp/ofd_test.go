@@ -169,7 +169,7 @@ func TestOFDRefusals(t *testing.T) {
 		"encrypted":      {with("Encryptions.xml", "<Encryptions/>"), ErrEncrypted},
 		"deep nesting":   {with("Doc_1/0.xml", strings.Repeat("<a>", 1000)), ErrTooLarge},
 		"too many pages": {with("Doc_1/Document.xml",
-			"<D><CommonData/><Pages>"+strings.Repeat(`<Page BaseLoc="0.xml"/>`, MaxPages)+"</Pages></D>"), ErrPages},
+			"<D><CommonData/><Pages>"+strings.Repeat(`<Page BaseLoc="0.xml"/>`, maxPages)+"</Pages></D>"), ErrPages},
 	} {
 		if _, err := Apply(t.Context(), ofdType, c.doc, testLabel()); err != c.want {
 			t.Errorf("%s: %v, want %v", name, err, c.want)

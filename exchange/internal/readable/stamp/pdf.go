@@ -97,7 +97,7 @@ func updatePDF(ctx context.Context, doc []byte, d design) (_ []byte, err error) 
 func readPDF(ctx context.Context, doc []byte) (*model.Context, error) {
 	conf := model.NewStatelessConfiguration()
 	conf.Offline, conf.WriteObjectStream = true, false
-	conf.Limits.MaxDecodeBytes, conf.Limits.MaxStreamBytes = MaxSize, MaxSize
+	conf.Limits.MaxDecodeBytes, conf.Limits.MaxStreamBytes = maxSize, maxSize
 	conf.Limits.MaxObjectCount, conf.Limits.MaxXRefEntries = maxObjects, maxObjects
 	file, err := pdfcpu.Read(ctx, bytes.NewReader(doc), conf)
 	if errors.Is(err, pdfcpu.ErrWrongPassword) || errors.Is(err, pdfcpu.ErrUnsupportedEncryptionFeature) {
@@ -182,7 +182,7 @@ func (u *pdfUpdate) walk(ctx context.Context, o types.Object, from inherited, de
 }
 
 func (u *pdfUpdate) stampPage(ctx context.Context, node pdfDict, from inherited) error {
-	if u.pages++; u.pages > MaxPages {
+	if u.pages++; u.pages > maxPages {
 		return ErrPages
 	}
 	page := u.geometry(from)
@@ -247,7 +247,7 @@ func (u *pdfUpdate) contents(ctx context.Context, entry types.Object, n *nesting
 		if !ok || ctx.Err() != nil {
 			return nil, ErrDamaged
 		}
-		if stream.DecodeWithLimit(MaxSize) == nil { // otherwise it is taken as balanced
+		if stream.DecodeWithLimit(maxSize) == nil { // otherwise it is taken as balanced
 			n.add(stream.Content)
 		}
 		if n.open+n.surplus > maxNesting {

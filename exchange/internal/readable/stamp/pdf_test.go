@@ -121,9 +121,9 @@ func TestPDFRefusals(t *testing.T) {
 		"a cycle":         {writePDF(catalog, "<</Type/Pages/Kids[2 0 R]/Count 1>>"), ErrDamaged},
 		"a huge page":     {testPDF("/MediaBox[0 0 99999999 9]"), ErrDamaged},
 		"a password":      {encrypted(t, good, "secret"), ErrEncrypted},
-		"the most pages":  {testPDF(slices.Repeat([]string{drawn}, MaxPages)...), nil},
-		"too many pages":  {testPDF(slices.Repeat([]string{drawn}, MaxPages+1)...), ErrPages},
-		"too large":       {make([]byte, MaxSize+1), ErrTooLarge},
+		"the most pages":  {testPDF(slices.Repeat([]string{drawn}, maxPages)...), nil},
+		"too many pages":  {testPDF(slices.Repeat([]string{drawn}, maxPages+1)...), ErrPages},
+		"too large":       {make([]byte, maxSize+1), ErrTooLarge},
 	} {
 		if _, err := Apply(t.Context(), pdfType, c.doc, testLabel()); err != c.want {
 			t.Errorf("%s: %v, want %v", name, err, c.want)

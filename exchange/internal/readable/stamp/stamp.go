@@ -14,8 +14,8 @@ import (
 
 // Limits on a document.
 const (
-	MaxSize  = 32 << 20
-	MaxPages = 500
+	maxSize  = 32 << 20
+	maxPages = 500
 	timeout  = 20 * time.Second
 )
 
@@ -48,7 +48,7 @@ func Check(media string, size int64) error {
 	switch {
 	case media != "application/pdf" && media != ofd.MediaType:
 		return ErrType
-	case size > MaxSize:
+	case size > maxSize:
 		return ErrTooLarge
 	}
 	return nil

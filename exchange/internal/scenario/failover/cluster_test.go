@@ -132,7 +132,7 @@ func signMatter(t *testing.T, n *demo.Network) {
 	text := string(must(os.ReadFile(file))(t))
 	replaceInFile(t, file, text[strings.Index(text, "- id: contributions"):strings.Index(text, "- id: homes")], "")
 	replaceInFile(t, file, `, birth_date: {predicate: ["age>=18"]}`, "")
-	check(t, n.Site(requester).SignMatters(governance.Standing{Origin: n.Origin, Rules: &governance.RuleStanding{}},
+	check(t, n.Site(requester).SignMatters(governance.Snapshot{Origin: n.Origin, Rules: &governance.RuleSnapshot{}},
 		time.Now()))
 }
 

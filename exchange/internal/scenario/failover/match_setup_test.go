@@ -106,7 +106,7 @@ func (s *matchSuite) writeFiles(t *testing.T, n *demo.Network) {
 		replaceInFile(t, site.Config, "\noperators:\n",
 			fmt.Sprintf("\noperators:\n- {id: %s, role: %s, key: %[1]s.pem}\n", who, role))
 	}
-	check(t, site.SignRoster(nil, must(governance.FoundingStanding(cfg.Genesis))(t), time.Now()))
+	check(t, site.SignRoster(nil, must(governance.GenesisSnapshot(cfg.Genesis))(t), time.Now()))
 }
 
 // share publishes the holder's rules and the requester's restrictions, and grants the items.
@@ -121,8 +121,8 @@ func (s *matchSuite) share(t *testing.T) {
 	}
 	replaceInFile(t, filepath.Join(atRequester.dir, "rules", "restrictions.yaml"), "\nlimit:", rolls+"\nlimit:")
 	for _, h := range []*host{atHolder, atRequester} {
-		standing := must(admin.Standing().Call(t.Context(), h.socket, admin.StandingQuery{Rules: true}))(t)
-		check(t, h.SignRules(standing, time.Now()))
+		snapshot := must(admin.Snapshot().Call(t.Context(), h.socket, admin.SnapshotQuery{Rules: true}))(t)
+		check(t, h.SignRules(snapshot, time.Now()))
 		must(admin.PublishRules().Call(t.Context(), h.socket, admin.None{}))(t)
 	}
 	for _, item := range matchItems() {

@@ -17,8 +17,8 @@ import (
 // File is the name of the housing department's definition, which Definition replaces.
 const File = "public-rental-housing.yaml"
 
-// Definition needs the household records of an applicant and of a tenant who has died.
-const Definition = `matter: 000725001000
+// definition needs the household records of an applicant and of a tenant who has died.
+const definition = `matter: 000725001000
 lead: zhujian
 purpose: housing-eligibility
 title: {zh: 公租房承租人变更, en: Succession to a tenancy}
@@ -49,16 +49,16 @@ func Publish(t *testing.T, c *nodetest.Cluster, baseline string) {
 	passphrase := must(os.ReadFile(filepath.Join(c.Dir, "authority", "passphrase")))
 	keys := must(keyring.Open(filepath.Join(c.Dir, "authority", "keys.xq"), passphrase, gm.Emmansun()))
 	defer keys.Close()
-	standing := must(admin.Standing().Call(ctx, police, admin.StandingQuery{}))
-	order := must(standing.Order(gm.Emmansun(), keys, c.Now(), must(standing.NewBaseline(widened(baseline)))))
+	snapshot := must(admin.Snapshot().Call(ctx, police, admin.SnapshotQuery{}))
+	order := must(snapshot.Order(gm.Emmansun(), keys, c.Now(), must(snapshot.NewBaseline(widened(baseline)))))
 	must(admin.SubmitOrder().Call(ctx, police, order))
 
 	rule := filepath.Join(c.Config(t, demodata.Gongan).Rules, "population-household-record.yaml")
 	must(0, os.WriteFile(rule, widened(rule), 0o600))
-	standing = must(admin.Standing().Call(ctx, police, admin.StandingQuery{Rules: true}))
-	must(0, c.Site(demodata.Gongan).SignRules(standing, c.Now()))
+	snapshot = must(admin.Snapshot().Call(ctx, police, admin.SnapshotQuery{Rules: true}))
+	must(0, c.Site(demodata.Gongan).SignRules(snapshot, c.Now()))
 	must(admin.PublishRules().Call(ctx, police, admin.None{}))
 	c.Sync(t, c.Running()...)
-	c.WriteMatter(t, demodata.Zhujian, File, Definition)
+	c.WriteMatter(t, demodata.Zhujian, File, definition)
 	c.PublishMatters(t, demodata.Zhujian)
 }

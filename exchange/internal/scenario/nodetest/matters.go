@@ -27,9 +27,9 @@ func (c *Cluster) WriteMatter(t testing.TB, dept exchange.Dept, name, text strin
 // SignMatters has the administrators of dept, whose node must be ready, sign the definitions in its directory.
 func (c *Cluster) SignMatters(t testing.TB, dept exchange.Dept) {
 	t.Helper()
-	standing, err := c.Nodes[dept].Components().Publisher.RuleStanding(t.Context())
+	snapshot, err := c.Nodes[dept].Components().Publisher.RuleSnapshot(t.Context())
 	check(t, err)
-	check(t, c.Site(dept).SignMatters(standing, c.Now()))
+	check(t, c.Site(dept).SignMatters(snapshot, c.Now()))
 }
 
 // PublishMatters signs and publishes the definitions of the leads, and waits until all running nodes have them.

@@ -18,9 +18,9 @@ func (c *Cluster) SignRecall(
 	t testing.TB, holder exchange.Dept, f exchange.RecallForm, by ...exchange.AdminRole,
 ) []byte {
 	t.Helper()
-	standing, err := c.Nodes[holder].Components().Publisher.RuleStanding(t.Context())
+	snapshot, err := c.Nodes[holder].Components().Publisher.RuleSnapshot(t.Context())
 	check(t, err)
-	r, err := governance.NewRecall(gm.Emmansun(), standing.Origin, holder, f, c.Now())
+	r, err := governance.NewRecall(gm.Emmansun(), snapshot.Origin, holder, f, c.Now())
 	check(t, err)
 	return signBundle(t, c.Site(holder), r.Bundle, by...)
 }

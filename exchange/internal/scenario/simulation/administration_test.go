@@ -30,8 +30,8 @@ func (st step) signers() []exchange.AdminRole {
 	return bothAdministrators()
 }
 
-func (s *simulation) standing(dept string) governance.Standing {
-	return must(call(s.town, dept, admin.Standing, admin.StandingQuery{Rules: true}))
+func (s *simulation) standing(dept string) governance.Snapshot {
+	return must(call(s.town, dept, admin.Snapshot, admin.SnapshotQuery{Rules: true}))
 }
 
 // checkSigned accepts that an administrator has signed the same change in an earlier step.
@@ -60,10 +60,10 @@ func sameBundle(a, b governance.HeldBundle) bool {
 
 func (s *simulation) publishRules(dept string, signers []exchange.AdminRole) error {
 	s.writeRules(dept)
-	standing := s.standing(dept)
+	snapshot := s.standing(dept)
 	for _, role := range signers {
 		for _, change := range must(governance.Signings(gm.Emmansun(), exchange.Dept(dept), s.config(dept).Rules,
-			standing,
+			snapshot,
 			s.Now(), s.Now().AddDate(0, 6, 0))) {
 			change.ConfirmRevived()
 			checkSigned(change.Sign(s.keysOf(dept, string(role))))
@@ -76,14 +76,14 @@ func (s *simulation) publishRules(dept string, signers []exchange.AdminRole) err
 // publishRoster signs the model's operators, and reinstates those whom only the node takes for suspended.
 func (s *simulation) publishRoster(dept string, signers []exchange.AdminRole, reinstate ...exchange.Operator) error {
 	s.writeConfig(dept)
-	standing := s.standing(dept)
-	for _, t := range must(governance.ReadStaff(gm.Emmansun(), s.config(dept).Rules, standing)).Suspended {
+	snapshot := s.standing(dept)
+	for _, t := range must(governance.ReadStaff(gm.Emmansun(), s.config(dept).Rules, snapshot)).Suspended {
 		if !s.operators[string(t.Operator)].suspended {
 			reinstate = append(reinstate, t.Operator)
 		}
 	}
 	for _, role := range signers {
-		change, err := host.NextRoster(gm.Emmansun(), s.config(dept), standing, s.Now(),
+		change, err := host.NextRoster(gm.Emmansun(), s.config(dept), snapshot, s.Now(),
 			s.Now().AddDate(0, 6, 0), reinstate...)
 		if err != nil {
 			return err

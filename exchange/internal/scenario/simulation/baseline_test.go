@@ -49,7 +49,7 @@ func (s *simulation) retireMatter(st step) {
 		want = append(want, it.fileName())
 	}
 	next := must(rule.ParseBundle(map[string][]byte{rule.BaselineFile: without}, rule.Vocabulary{Published: true}))
-	uses := must(call(s.town, centre, admin.Standing, admin.StandingQuery{Uses: true})).Uses
+	uses := must(call(s.town, centre, admin.Snapshot, admin.SnapshotQuery{Uses: true})).Uses
 	for _, u := range impact.Breaks(uses, impact.Baseline(*next.Baseline)) {
 		warned = append(warned, u.ID)
 	}
@@ -68,15 +68,15 @@ func (s *simulation) retireMatter(st step) {
 }
 
 func (s *simulation) setBaseline(text []byte) {
-	standing := s.standing(centre)
-	s.submitOrder(standing, must(standing.NewBaseline(text)))
+	snapshot := s.standing(centre)
+	s.submitOrder(snapshot, must(snapshot.NewBaseline(text)))
 }
 
 // submitOrder has the authority sign changes, and waits until every node has them.
-func (s *simulation) submitOrder(standing governance.Standing, changes ...ledger.FactChange) {
+func (s *simulation) submitOrder(snapshot governance.Snapshot, changes ...ledger.FactChange) {
 	keys := s.keysOf("authority", "")
-	check(standing.Proven(gm.Emmansun(), keys.SignKeys(), changes))
-	order := must(standing.Order(gm.Emmansun(), keys, s.Now(), changes...))
+	check(snapshot.Proven(gm.Emmansun(), keys.SignKeys(), changes))
+	order := must(snapshot.Order(gm.Emmansun(), keys, s.Now(), changes...))
 	for _, entry := range must(call(s.town, centre, admin.SubmitOrder, order)) {
 		if entry.Result != "committed" {
 			check(fmt.Errorf("the authority's change is %+v", entry))

@@ -54,7 +54,8 @@ func (s *simulation) covered(b *basis) exchange.Covered {
 
 func (s *simulation) consentForm(b *basis, officers []exchange.Operator) exchange.ConsentForm {
 	b.scan = cmp.Or(b.scan, hashOf(client.NewKey()))
-	form := exchange.ConsentForm{Covered: s.covered(b), Channel: "window", Officers: officers, Notice: demo.Told(),
+	form := exchange.ConsentForm{Covered: s.covered(b), Channel: "window", Officers: officers,
+		Notice:   demo.ShownNotice(),
 		Evidence: []string{b.scan}}
 	if b.guardian != (person{}) {
 		form.Guardian = &exchange.Deputy{Subject: b.guardian.subject()}

@@ -29,9 +29,9 @@ func (s *simulation) signSystems(st step) {
 }
 
 func (s *simulation) publishSystems(dept string, signers []exchange.AdminRole) error {
-	standing := s.standing(dept)
+	snapshot := s.standing(dept)
 	for _, role := range signers {
-		change := must(governance.SystemSigning(gm.Emmansun(), exchange.Dept(dept), s.config(dept).Rules, standing,
+		change := must(governance.SystemSigning(gm.Emmansun(), exchange.Dept(dept), s.config(dept).Rules, snapshot,
 			s.Now()))
 		if change != nil {
 			checkSigned(change.Sign(s.keysOf(dept, string(role))))

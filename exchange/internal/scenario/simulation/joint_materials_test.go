@@ -181,8 +181,8 @@ func (s *simulation) countEvents(p *part, cursor string) (n int) {
 // whileMoved has the authority move items or matters away, and back after meanwhile.
 func (s *simulation) whileMoved(m governance.Move, meanwhile func()) {
 	move := func(from, to exchange.Dept) {
-		standing := must(call(s.town, centre, admin.Standing, admin.StandingQuery{Estates: true}))
-		s.submitOrder(standing, must(standing.Succeed(
+		snapshot := must(call(s.town, centre, admin.Snapshot, admin.SnapshotQuery{Estates: true}))
+		s.submitOrder(snapshot, must(snapshot.Succeed(
 			governance.Move{From: from, To: to, Items: m.Items, Matters: m.Matters, Document: "1"}))...)
 		s.epoch++
 	}

@@ -52,7 +52,7 @@ func plantedFaults() []plantedFault {
 		{"an erased response stays readable", erased,
 			"internal/broker/ask_resume.go", "} else if gone {", "} else if gone && !PLANTED {"},
 		{"an erased response stays readable", erased,
-			"internal/core/party/bodies.go", "err == nil && !gone", "err == nil && (!gone || PLANTED)"},
+			"internal/core/local/bodies.go", "err == nil && !gone", "err == nil && (!gone || PLANTED)"},
 		{"doctor omits holds", local,
 			"internal/node/maintain/doctor.go", "d.restoreHolds(ctx)", "if !PLANTED { d.restoreHolds(ctx) }"},
 		{"the lead does not check a withdrawal", revoked,

@@ -88,10 +88,10 @@ func (s *simulation) readLicence(st step, it item) *basis {
 }
 
 func (s *simulation) signSuccession(it item, to string) {
-	standing := must(call(s.town, centre, admin.Standing, admin.StandingQuery{Estates: true}))
-	changes := must(standing.Succeed(governance.Move{From: exchange.Dept(it.holder), To: exchange.Dept(to),
+	snapshot := must(call(s.town, centre, admin.Snapshot, admin.SnapshotQuery{Estates: true}))
+	changes := must(snapshot.Succeed(governance.Move{From: exchange.Dept(it.holder), To: exchange.Dept(to),
 		Items: []exchange.Item{exchange.Item(it.name)}, Document: "1"}))
-	s.submitOrder(standing, changes...)
+	s.submitOrder(snapshot, changes...)
 }
 
 // inherit does what the manual asks of a successor and its requester.
@@ -99,9 +99,9 @@ func (s *simulation) inherit(it item) {
 	cfg := s.config(it.holder)
 	// A loss of data may have taken an earlier inheritance out of the file. It is drafted again once the ledger agrees.
 	must(call(s.town, it.holder, admin.PublishCatalogue, admin.None{}))
-	standing := must(call(s.town, it.holder, admin.Standing, admin.StandingQuery{Estates: true}))
+	snapshot := must(call(s.town, it.holder, admin.Snapshot, admin.SnapshotQuery{Estates: true}))
 	requests := s.t.TempDir()
-	paths := must(inherit.Draft(cfg, standing, requests, s.Now()))
+	paths := must(inherit.Draft(cfg, snapshot, requests, s.Now()))
 	_, drafts, err := governance.ReadCatalogue(cfg.Catalogue, cfg.Department)
 	check(err)
 	if !slices.ContainsFunc(drafts, func(c exchange.CatalogueItem) bool { return string(c.Item) == it.name }) {

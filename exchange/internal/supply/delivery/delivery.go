@@ -12,7 +12,7 @@ import (
 	"io"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/supply/tablefile"
 	"xinqiao/ledger"
@@ -33,9 +33,9 @@ type Table struct {
 
 // A Log keeps a department's records of the tables that it has delivered and received. It is safe for concurrent use.
 type Log struct {
-	party *party.Party
-	index *index
-	last  records.Table[lastDeliveries] // by a keyed tag of recipient and item
+	member *local.Member
+	index  *index
+	last   records.Table[lastDeliveries] // by a keyed tag of recipient and item
 
 	// screen is optional; see ScreenWith. A pointer keeps Log comparable, as it was released.
 	screen     *func(exchange.Operator) func(*misuse.Table, string)
@@ -49,16 +49,16 @@ type lastDeliveries struct {
 }
 
 // New returns a Log and declares its tables.
-func New(p *party.Party) *Log {
+func New(p *local.Member) *Log {
 	x := newIndex(p.DB, p.Engine)
-	return &Log{party: p, index: x, unreported: records.NewTimers("deliveryflag", x.headers, nil),
+	return &Log{member: p, index: x, unreported: records.NewTimers("deliveryflag", x.headers, nil),
 		last: records.NewTable[lastDeliveries](p.DB, "deliverylast", records.Indefinite, records.Kept)}
 }
 
 // Prepare checks a table that this department is about to deliver with an entry, and sets Manifest.Previous. The
 // caller commits the changes with the response.
 func (l *Log) Prepare(t *Table, to exchange.Dept, item exchange.Item, entry ledger.ID) ([]records.Change, error) {
-	key, err := l.party.Keys.LocalTag("delivery", []byte(string(to)+"\x00"+string(item)))
+	key, err := l.member.Keys.LocalTag("delivery", []byte(string(to)+"\x00"+string(item)))
 	if err != nil {
 		return nil, err
 	}
@@ -66,7 +66,7 @@ func (l *Log) Prepare(t *Table, to exchange.Dept, item exchange.Item, entry ledg
 	if err != nil {
 		return nil, err
 	}
-	if _, ok, err := l.committed(l.party.Self, last.Prepared); err != nil {
+	if _, ok, err := l.committed(l.member.Self, last.Prepared); err != nil {
 		return nil, err
 	} else if ok {
 		last.Committed = last.Prepared
@@ -78,15 +78,15 @@ func (l *Log) Prepare(t *Table, to exchange.Dept, item exchange.Item, entry ledg
 	if err != nil {
 		return nil, err
 	}
-	changes, err := l.check(*t, to, party.BodyKey(l.party.Self, entry))
+	changes, err := l.check(*t, to, local.BodyKey(l.member.Self, entry))
 	return append(changes, chained), err
 }
 
 // Accept checks and indexes a received table, unless that was done before. Call it before any of the file is handed on.
 func (l *Log) Accept(t Table, holder exchange.Dept, entry ledger.ID) error {
 	const op = "broker.Copy"
-	key := party.BodyKey(holder, entry)
-	defer l.party.DB.Lock(lockName(key))()
+	key := local.BodyKey(holder, entry)
+	defer l.member.DB.Lock(lockName(key))()
 	if known, err := l.index.has(key); known || err != nil {
 		return err
 	}
@@ -95,24 +95,24 @@ func (l *Log) Accept(t Table, holder exchange.Dept, entry ledger.ID) error {
 		return err
 	}
 	t.Operator = operator
-	changes, err := l.check(t, l.party.Self, key)
+	changes, err := l.check(t, l.member.Self, key)
 	if errors.Is(err, tablefile.ErrMismatch) {
 		return &exchange.Error{Kind: exchange.Forged, Code: exchange.CodeMaterial, Op: op, Msg: err.Error(),
 			Hint: "the table was discarded; notify the operators of this node and the holder's"}
 	} else if err != nil {
 		return err
 	}
-	if err := l.party.RefuseErased(op, holder, entry); err != nil {
+	if err := l.member.RefuseErased(op, holder, entry); err != nil {
 		return err
 	}
-	return l.party.DB.Commit(changes...)
+	return l.member.DB.Commit(changes...)
 }
 
 func lockName(key []byte) string { return "delivery\x00" + string(key) }
 
 // check reads the whole table, and returns the changes that store its index.
 func (l *Log) check(t Table, requester exchange.Dept, key []byte) ([]records.Change, error) {
-	if requester != l.party.Self {
+	if requester != l.member.Self {
 		t.Operator = "" // the ID may also be that of one of this department's operators
 	}
 	people := l.index.newSet()
@@ -120,7 +120,7 @@ func (l *Log) check(t Table, requester exchange.Dept, key []byte) ([]records.Cha
 	if err != nil {
 		return nil, err
 	}
-	if err := tablefile.Check(&pieceReader{table: t}, t.Spec, t.Manifest, l.party.Population, addRow); err != nil {
+	if err := tablefile.Check(&pieceReader{table: t}, t.Spec, t.Manifest, l.member.Population, addRow); err != nil {
 		return nil, err
 	}
 	// An index of the person column alone has no more buckets than this one, which therefore overwrites it.
@@ -129,7 +129,7 @@ func (l *Log) check(t Table, requester exchange.Dept, key []byte) ([]records.Cha
 
 // store returns the changes that keep an index, and have Report pass on its summary.
 func (l *Log) store(key []byte, people *set) ([]records.Change, error) {
-	now := l.party.Clock()
+	now := l.member.Clock()
 	changes, err := l.index.store(key, people, now)
 	return append(changes, l.unreported.Set(records.Timer{At: now, Key: key})), err
 }
@@ -150,7 +150,7 @@ func (l *Log) About(ctx context.Context, identifiers []string) (indices []uint64
 	return indices, nil
 }
 
-// splitKey is the inverse of party.BodyKey.
+// splitKey is the inverse of local.BodyKey.
 func splitKey(key []byte) (holder exchange.Dept, entry ledger.ID) {
 	n := copy(entry[:], key)
 	return exchange.Dept(key[n:]), entry
@@ -158,36 +158,36 @@ func splitKey(key []byte) (holder exchange.Dept, entry ledger.ID) {
 
 // Disclose returns the index of an access for the sharing authority, or nothing if it has none.
 func (l *Log) Disclose(holder exchange.Dept, entry ledger.ID) ([]search.TablePart, error) {
-	key := party.BodyKey(holder, entry)
-	defer l.party.DB.Lock(lockName(key))()
+	key := local.BodyKey(holder, entry)
+	defer l.member.DB.Lock(lockName(key))()
 	return l.index.parts(key)
 }
 
 // committed returns the ledger index of an entry, and whether it was committed.
 func (l *Log) committed(holder exchange.Dept, id ledger.ID) (index uint64, ok bool, err error) {
-	if index, ok, err = l.party.Ledger.Lookup(holder, id); !ok || err != nil {
+	if index, ok, err = l.member.Ledger.Lookup(holder, id); !ok || err != nil {
 		return 0, false, err
 	}
-	leaf, _, err := l.party.EntryAt(index)
+	leaf, _, err := l.member.EntryAt(index)
 	return index, leaf.Result == ledger.Committed, err
 }
 
 // Erase deletes the index of an access, if it is a delivery.
 func (l *Log) Erase(holder exchange.Dept, entry ledger.ID) error {
-	key := party.BodyKey(holder, entry)
-	defer l.party.DB.Lock(lockName(key))()
+	key := local.BodyKey(holder, entry)
+	defer l.member.DB.Lock(lockName(key))()
 	changes, err := l.index.remove(key)
 	if err != nil || len(changes) == 0 {
 		return err
 	}
-	return l.party.DB.Commit(changes...)
+	return l.member.DB.Commit(changes...)
 }
 
 // Expire deletes the indexes that no access list needs any more.
 func (l *Log) Expire(ctx context.Context) error {
-	return l.index.timers.Fire(ctx, l.party.Clock(), lockName, func(t records.Timer) ([]records.Change, error) {
+	return l.index.timers.Fire(ctx, l.member.Clock(), lockName, func(t records.Timer) ([]records.Change, error) {
 		h, _, err := l.index.headers.Get(t.Key)
-		if err != nil || l.party.Clock().Before(h.expires()) { // the timer of an index that Accept has replaced
+		if err != nil || l.member.Clock().Before(h.expires()) { // the timer of an index that Accept has replaced
 			return nil, err
 		}
 		return l.index.remove(t.Key)

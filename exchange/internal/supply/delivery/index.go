@@ -25,7 +25,7 @@ const (
 // is wrongly found in a delivery of a million others.
 type index struct {
 	engine  gm.Engine
-	headers records.Table[header] // by party.BodyKey
+	headers records.Table[header] // by local.BodyKey
 	buckets records.Table[[]byte] // by bucketKey: the hashes, one after the other
 	timers  *records.Timers
 }

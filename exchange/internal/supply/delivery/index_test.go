@@ -10,8 +10,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/normalize"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy/misuse"
@@ -58,13 +58,13 @@ func TestRecoveredIndexHasEveryPart(t *testing.T) {
 		t.Fatal(err)
 	}
 	db := records.NewDB(memory{rows: map[[2]string][]byte{}}, keys)
-	l := New(&party.Party{Config: party.Config{DB: db, Engine: gm.Emmansun()}})
+	l := New(&local.Member{Config: local.Config{DB: db, Engine: gm.Emmansun()}})
 	sent := l.index.newSet()
 	sent.summary = misuse.Table{Rows: 5, Children: 2, Watched: true, Own: true}
 	for n := range uint64(partBuckets*bucketSize + 1) {
 		sent.hashes = append(sent.hashes, n)
 	}
-	changes, err := l.index.store(party.BodyKey("holder", ledger.ID{1}), sent, time.Now())
+	changes, err := l.index.store(local.BodyKey("holder", ledger.ID{1}), sent, time.Now())
 	if err := errors.Join(err, db.Commit(changes...)); err != nil {
 		t.Fatal(err)
 	}
@@ -103,7 +103,7 @@ func TestIndexFindsEveryoneUntilItExpires(t *testing.T) {
 	must(err)
 	store, now := memory{rows: map[[2]string][]byte{}}, time.Unix(1_800_000_000, 0)
 	db := records.NewDB(store, keys)
-	l := New(&party.Party{Config: party.Config{DB: db, Engine: gm.Emmansun(), Clock: func() time.Time { return now }}})
+	l := New(&local.Member{Config: local.Config{DB: db, Engine: gm.Emmansun(), Clock: func() time.Time { return now }}})
 	const people = 2*bucketSize + 1
 	set := l.index.newSet()
 	for n := range people {

@@ -7,7 +7,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	search "xinqiao/ledger/index"
@@ -27,7 +27,7 @@ type sentPart struct {
 
 // Part returns an encoded part of an access's index for its other party, or nothing after the last.
 func (l *Log) Part(holder exchange.Dept, entry ledger.ID, n uint32) ([]byte, error) {
-	key := party.BodyKey(holder, entry)
+	key := local.BodyKey(holder, entry)
 	part, err := l.index.part(key, n)
 	if part == nil {
 		return nil, err
@@ -41,8 +41,8 @@ func (l *Log) Part(holder exchange.Dept, entry ledger.ID, n uint32) ([]byte, err
 
 // Recover stores the other party's index of a delivery, unless this node has one. fetch calls that party's Part.
 func (l *Log) Recover(holder exchange.Dept, entry ledger.ID, fetch func(n uint32) ([]byte, error)) error {
-	key := party.BodyKey(holder, entry)
-	defer l.party.DB.Lock(lockName(key))()
+	key := local.BodyKey(holder, entry)
+	defer l.member.DB.Lock(lockName(key))()
 	if _, found, err := l.index.headers.Get(key); found || err != nil {
 		return err
 	}
@@ -50,17 +50,17 @@ func (l *Log) Recover(holder exchange.Dept, entry ledger.ID, fetch func(n uint32
 	if people == nil {
 		return err
 	}
-	if _, erased, err := l.party.Ledger.Erased(holder, entry); erased || err != nil {
+	if _, erased, err := l.member.Ledger.Erased(holder, entry); erased || err != nil {
 		return err
 	}
-	changes, err := l.index.store(key, people, l.party.Clock())
+	changes, err := l.index.store(key, people, l.member.Clock())
 	if err != nil {
 		return err
 	}
 	if people.summary.Children > 0 {
-		changes = append(changes, l.unreported.Set(records.Timer{At: l.party.Clock(), Key: key}))
+		changes = append(changes, l.unreported.Set(records.Timer{At: l.member.Clock(), Key: key}))
 	}
-	return l.party.DB.Commit(changes...)
+	return l.member.DB.Commit(changes...)
 }
 
 // fetchSet returns nil if the other party has no index: a requester has none of a file that it never downloaded.

@@ -4,22 +4,22 @@ import (
 	"iter"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
 // IndexRoll indexes everybody on a roll under its admission, unless that was done before. The requester calls it before
 // it sends any of the roll, and the holder before it matches.
 func (l *Log) IndexRoll(holder exchange.Dept, admission ledger.ID, roll iter.Seq2[string, string]) error {
-	key := party.BodyKey(holder, admission)
-	defer l.party.DB.Lock(lockName(key))()
+	key := local.BodyKey(holder, admission)
+	defer l.member.DB.Lock(lockName(key))()
 	known, err := l.index.has(key)
 	if known || err != nil {
 		return err
 	}
 	people := l.index.newSet()
 	var operator exchange.Operator
-	if holder != l.party.Self {
+	if holder != l.member.Self {
 		people.unsent = true
 		if operator, err = l.operatorOf(holder, admission); err != nil {
 			return err
@@ -36,16 +36,16 @@ func (l *Log) IndexRoll(holder exchange.Dept, admission ledger.ID, roll iter.Seq
 	if err != nil {
 		return err
 	}
-	if err := l.party.RefuseErased("index a roll", holder, admission); err != nil {
+	if err := l.member.RefuseErased("index a roll", holder, admission); err != nil {
 		return err
 	}
-	return l.party.DB.Commit(changes...)
+	return l.member.DB.Commit(changes...)
 }
 
 // MarkSent notes that the holder has acknowledged a whole roll, and so has to list its people too.
 func (l *Log) MarkSent(holder exchange.Dept, admission ledger.ID) error {
-	key := party.BodyKey(holder, admission)
-	defer l.party.DB.Lock(lockName(key))()
+	key := local.BodyKey(holder, admission)
+	defer l.member.DB.Lock(lockName(key))()
 	h, _, err := l.index.headers.Get(key)
 	if err != nil || !h.Unsent {
 		return err
@@ -56,6 +56,6 @@ func (l *Log) MarkSent(holder exchange.Dept, admission ledger.ID) error {
 
 // Unsent reports whether an access has admitted a roll of this department that the holder has not acknowledged.
 func (l *Log) Unsent(holder exchange.Dept, admission ledger.ID) (bool, error) {
-	h, _, err := l.index.headers.Get(party.BodyKey(holder, admission))
+	h, _, err := l.index.headers.Get(local.BodyKey(holder, admission))
 	return h.Unsent, err
 }

@@ -32,7 +32,7 @@ func (l *Log) ScreenWith(screen func(exchange.Operator) func(t *misuse.Table, id
 func (l *Log) collector(people *set, operator exchange.Operator) (func(identifiers []string), error) {
 	ctx, cancel := context.WithTimeout(context.Background(), lawWithin)
 	defer cancel()
-	law, err := l.party.Law(ctx)
+	law, err := l.member.Law(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -40,7 +40,7 @@ func (l *Log) collector(people *set, operator exchange.Operator) (func(identifie
 	if l.screen != nil {
 		note = (*l.screen)(operator)
 	}
-	isMinor := minorsAt(law, l.party.Clock())
+	isMinor := minorsAt(law, l.member.Clock())
 	return func(identifiers []string) {
 		people.summary.Rows++
 		if slices.ContainsFunc(identifiers, isMinor) {
@@ -71,7 +71,7 @@ func minorsAt(law profile.Profile, now time.Time) func(id string) bool {
 }
 
 func (l *Log) operatorOf(holder exchange.Dept, entry ledger.ID) (exchange.Operator, error) {
-	raw, ok, err := l.party.Body(holder, entry)
+	raw, ok, err := l.member.Body(holder, entry)
 	if err != nil || !ok {
 		return "", err
 	}
@@ -82,7 +82,7 @@ func (l *Log) operatorOf(holder exchange.Dept, entry ledger.ID) (exchange.Operat
 // Report passes the summary of each newly indexed delivery to flag, with its ledger index. It does so at least once,
 // also across a restart or a takeover.
 func (l *Log) Report(ctx context.Context, flag func(index uint64, t misuse.Table) error) error {
-	now := l.party.Clock()
+	now := l.member.Clock()
 	return l.unreported.Fire(ctx, now, lockName, func(t records.Timer) ([]records.Change, error) {
 		h, found, err := l.index.headers.Get(t.Key)
 		if err != nil || !found {

@@ -29,7 +29,7 @@ func (k *Keeper) Withdraw(ctx context.Context, system, id string) (exchange.Depo
 	if err := k.end(ctx, system, parsed, d); err != nil {
 		return exchange.Deposit{}, err
 	}
-	return d.public(parsed, k.cfg.Party.Clock()), nil
+	return d.public(parsed, k.cfg.Member.Clock()), nil
 }
 
 func errNoDeposit() *exchange.Error {
@@ -42,7 +42,7 @@ func (k *Keeper) end(ctx context.Context, system string, id ledger.ID, d *deposi
 	if d.Purged {
 		return nil
 	}
-	if now := k.cfg.Party.Clock(); d.Ended == 0 {
+	if now := k.cfg.Member.Clock(); d.Ended == 0 {
 		d.Ended = min(now.Unix(), d.Until)
 		if err := k.put(id, d, now); err != nil {
 			return err
@@ -64,7 +64,7 @@ func (k *Keeper) end(ctx context.Context, system string, id ledger.ID, d *deposi
 	if err := k.cfg.Licences.Purge(ctx, d.Licence); err != nil {
 		return err
 	}
-	law, err := k.cfg.Party.Law(ctx)
+	law, err := k.cfg.Member.Law(ctx)
 	if err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func (k *Keeper) Sweep(ctx context.Context) error {
 		}
 		return string(key), nil
 	}
-	err := k.table.Sweep(ctx, k.cfg.Party.Clock(), lock, func(key []byte) error {
+	err := k.table.Sweep(ctx, k.cfg.Member.Clock(), lock, func(key []byte) error {
 		if err := k.expire(ctx, key); err != nil {
 			failed = err
 		}

@@ -12,7 +12,7 @@ func (k *Keeper) NoteFetched(file exchange.Part) error {
 	if err != nil {
 		return err
 	}
-	change, err := k.table.Set(key, k.cfg.Party.Clock().AddDate(exchange.MaxDepositYears, 0, 0), record{})
+	change, err := k.table.Set(key, k.cfg.Member.Clock().AddDate(exchange.MaxDepositYears, 0, 0), record{})
 	if err != nil {
 		return err
 	}

@@ -10,7 +10,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
@@ -21,7 +21,7 @@ const licenceType = "999"
 // Keep records the person's consent and then stores the deposit. The same system, key and form give the same deposit,
 // whatever failed in between.
 func (k *Keeper) Keep(ctx context.Context, system, key string, f exchange.DepositForm) (exchange.Deposit, error) {
-	p := k.cfg.Party
+	p := k.cfg.Member
 	if err := f.Check(p.Population); err != nil {
 		return exchange.Deposit{}, err
 	}
@@ -75,7 +75,7 @@ func (d *deposit) licenceForm(id ledger.ID) exchange.LicenceForm {
 	parsed, _ := exchange.ParseECertID(d.Licence) // admit has made it
 	day := time.Unix(d.At, 0).In(exchange.Zone()).Format(time.DateOnly)
 	return exchange.LicenceForm{Item: d.Form.Item, Subject: d.Form.Subject, Type: parsed.Type, Serial: serial(id),
-		ValidTo: party.FromSeconds(d.Until), Fields: append(slices.Clip(d.Form.Fields),
+		ValidTo: local.FromSeconds(d.Until), Fields: append(slices.Clip(d.Form.Fields),
 			exchange.LicenceField{Field: exchange.DepositProvenance, Value: string(d.Form.Provenance)},
 			exchange.LicenceField{Field: exchange.DepositedOn, Value: day})}
 }
@@ -123,14 +123,14 @@ func (k *Keeper) admit(ctx context.Context, id ledger.ID, d *deposit) error {
 }
 
 func (k *Keeper) item(ctx context.Context, name exchange.Item) (item exchange.CatalogueItem, err error) {
-	p, known := k.cfg.Party, false
+	p, known := k.cfg.Member, false
 	err = p.Ledger.Read(ctx, func(v *ledger.View) error {
 		item, known = p.Reader.Holdings(v, p.Self).Item(name)
 		return p.RequireBootstrapped("deposit", v)
 	})
 	switch {
 	case err != nil:
-		return item, party.LedgerError("deposit", err)
+		return item, local.LedgerError("deposit", err)
 	case !known:
 		return item, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownItem, Op: "deposit",
 			Pointer: "/item", Msg: "this department's catalogue has no such item",
@@ -143,11 +143,11 @@ func (k *Keeper) item(ctx context.Context, name exchange.Item) (item exchange.Ca
 func (k *Keeper) checkConsent(ctx context.Context, f exchange.DepositForm, now time.Time) error {
 	for i, officer := range f.Consent.Officers {
 		pointer := fmt.Sprint("/consent/officers/", i)
-		if _, err := k.cfg.Party.ActiveTicket(ctx, "deposit", pointer, officer, false); err != nil {
+		if _, err := k.cfg.Member.ActiveTicket(ctx, "deposit", pointer, officer, false); err != nil {
 			return err
 		}
 	}
-	law, err := k.cfg.Party.Law(ctx)
+	law, err := k.cfg.Member.Law(ctx)
 	if err != nil {
 		return err
 	}

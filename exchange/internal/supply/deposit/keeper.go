@@ -9,7 +9,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/ledger"
@@ -19,7 +19,7 @@ import (
 
 // Config connects a Keeper to its node. Every field is required.
 type Config struct {
-	Party    *party.Party
+	Member   *local.Member
 	DB       *records.DB
 	Licences *licence.Registry
 	Scans    Scans
@@ -81,10 +81,10 @@ type deposit struct {
 
 func (d *deposit) public(id ledger.ID, now time.Time) exchange.Deposit {
 	out := exchange.Deposit{ID: id.String(), Item: d.Form.Item, State: exchange.LicenceValid,
-		Provenance: d.Form.Provenance, DepositedAt: party.FromSeconds(d.At), KeepUntil: party.FromSeconds(d.Until)}
+		Provenance: d.Form.Provenance, DepositedAt: local.FromSeconds(d.At), KeepUntil: local.FromSeconds(d.Until)}
 	switch {
 	case d.withdrawn():
-		out.State, out.EndedAt = exchange.LicenceRevoked, party.FromSeconds(d.Ended)
+		out.State, out.EndedAt = exchange.LicenceRevoked, local.FromSeconds(d.Ended)
 	case now.Unix() >= d.Until:
 		out.State, out.EndedAt = exchange.LicenceExpired, out.KeepUntil
 	}
@@ -97,7 +97,7 @@ func keyOf(id ledger.ID) []byte { return append([]byte{depositKey}, id[:]...) }
 
 // taggedKey returns a key that does not reveal the text.
 func (k *Keeper) taggedKey(kind byte, text string) ([]byte, error) {
-	tag, err := k.cfg.Party.Keys.LocalTag("deposit", append([]byte{kind}, text...))
+	tag, err := k.cfg.Member.Keys.LocalTag("deposit", append([]byte{kind}, text...))
 	return append([]byte{kind}, tag[:]...), err
 }
 
@@ -116,7 +116,7 @@ func (k *Keeper) put(id ledger.ID, d *deposit, due time.Time) error {
 
 // reindex changes the list of a subject's deposits, in one transaction with another change.
 func (k *Keeper) reindex(s exchange.Subject, edit func([]ledger.ID) []ledger.ID, with records.Change) error {
-	key, err := k.taggedKey(subjectKey, party.SubjectKey(s))
+	key, err := k.taggedKey(subjectKey, local.SubjectKey(s))
 	if err != nil {
 		return err
 	}
@@ -128,7 +128,7 @@ func (k *Keeper) reindex(s exchange.Subject, edit func([]ledger.ID) []ledger.ID,
 	index := k.table.Unset(key)
 	if r.IDs = edit(r.IDs); len(r.IDs) > 0 {
 		const never = 200 // years
-		if index, err = k.table.Set(key, k.cfg.Party.Clock().AddDate(never, 0, 0), r); err != nil {
+		if index, err = k.table.Set(key, k.cfg.Member.Clock().AddDate(never, 0, 0), r); err != nil {
 			return err
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -16,7 +16,7 @@ import (
 func (k *Keeper) List(ctx context.Context, system string, q exchange.GivenSearch) ([]exchange.Deposit, error) {
 	sought := map[string]string{"deposits": q.Channel, "evidence": strings.Join(q.Evidence, " ")}
 	if q.Channel == "window" {
-		if err := k.cfg.Party.RequireOfficer(ctx, "deposit", q.Officer); err != nil {
+		if err := k.cfg.Member.RequireOfficer(ctx, "deposit", q.Officer); err != nil {
 			return nil, err
 		}
 		sought = map[string]string{"deposits": q.Channel, exchange.LookedBy: string(q.Officer)}
@@ -37,10 +37,10 @@ func (k *Keeper) List(ctx context.Context, system string, q exchange.GivenSearch
 
 // items returns this department's items of deposits.
 func (k *Keeper) items(ctx context.Context) (items []exchange.CatalogueItem, err error) {
-	listed, err := k.cfg.Party.Listed(ctx)
+	listed, err := k.cfg.Member.Listed(ctx)
 	isProvenance := func(f exchange.CatalogueField) bool { return f.Name == exchange.DepositProvenance }
 	for _, l := range listed {
-		if l.Holder == k.cfg.Party.Self && slices.ContainsFunc(l.Fields, isProvenance) {
+		if l.Holder == k.cfg.Member.Self && slices.ContainsFunc(l.Fields, isProvenance) {
 			items = append(items, *l.CatalogueItem)
 		}
 	}
@@ -68,7 +68,7 @@ func (k *Keeper) checkComplete(ctx context.Context) error {
 
 // OfPerson is List for a caller that has verified the person, audits the read, and asks OnHold itself.
 func (k *Keeper) OfPerson(ctx context.Context, who exchange.Subject) ([]exchange.Deposit, error) {
-	key, err := k.taggedKey(subjectKey, party.SubjectKey(who))
+	key, err := k.taggedKey(subjectKey, local.SubjectKey(who))
 	if err != nil {
 		return nil, err
 	}
@@ -94,7 +94,7 @@ func (k *Keeper) current(ctx context.Context, id ledger.ID) (out exchange.Deposi
 	if err != nil || d == nil {
 		return out, false, err
 	}
-	out = d.public(id, k.cfg.Party.Clock())
+	out = d.public(id, k.cfg.Member.Clock())
 	if out.State == exchange.LicenceValid {
 		l, err := k.cfg.Licences.Get(ctx, d.Licence)
 		if exchange.Is(err, exchange.NotFound) {
@@ -105,7 +105,7 @@ func (k *Keeper) current(ctx context.Context, id ledger.ID) (out exchange.Deposi
 				d.Ended = min(l.Since.Unix(), d.Until)
 			}
 			err = k.end(ctx, "node", id, d)
-			out = d.public(id, k.cfg.Party.Clock())
+			out = d.public(id, k.cfg.Member.Clock())
 		}
 		if err != nil {
 			return out, false, err

@@ -79,13 +79,13 @@ func (k *Keeper) markKept(ctx context.Context, id ledger.ID, d *deposit) error {
 
 func (k *Keeper) mark(ctx context.Context, id ledger.ID, d *deposit) error {
 	value := markValue(d.Form.Item, d.Form.Provenance, d.Until)
-	return k.cfg.Party.Mark(ctx, lifecycle.Mark{Topic: keptTopic, ID: id, Value: value})
+	return k.cfg.Member.Mark(ctx, lifecycle.Mark{Topic: keptTopic, ID: id, Value: value})
 }
 
 // noteLost stores a record for each deposit that is newer than the backup. It is due at once, so Sweep suspends it.
 func (k *Keeper) noteLost(ctx context.Context, restore lifecycle.Restore) error {
 	var items []exchange.CatalogueItem
-	p := k.cfg.Party
+	p := k.cfg.Member
 	listed, err := p.Listed(ctx)
 	for _, l := range listed {
 		if l.Holder == p.Self {
@@ -132,7 +132,7 @@ func (k *Keeper) putLost(id ledger.ID, l *lostDeposit, due time.Time) error {
 
 // settleLost has the ledger say that a lost deposit is withdrawn or suspended. The caller holds the deposit's lock.
 func (k *Keeper) settleLost(ctx context.Context, id ledger.ID, l *lostDeposit) error {
-	d, now := &l.Deposit, k.cfg.Party.Clock()
+	d, now := &l.Deposit, k.cfg.Member.Clock()
 	if now.Unix() >= d.Until {
 		return k.table.Delete(lostKeyOf(id))
 	}
@@ -151,11 +151,11 @@ func (k *Keeper) settleLost(ctx context.Context, id ledger.ID, l *lostDeposit) e
 }
 
 func (k *Keeper) suspendLost(ctx context.Context, id ledger.ID, l *lostDeposit) error {
-	if err := k.cfg.Party.Mark(ctx, lifecycle.Mark{Topic: suspendedTopic, ID: id, Value: 1}); err != nil {
+	if err := k.cfg.Member.Mark(ctx, lifecycle.Mark{Topic: suspendedTopic, ID: id, Value: 1}); err != nil {
 		return err
 	}
 	l.Suspended = true
-	if err := k.putLost(id, l, k.cfg.Party.Clock()); err != nil {
+	if err := k.putLost(id, l, k.cfg.Member.Clock()); err != nil {
 		return err
 	}
 	return k.cfg.Licences.ChangeLost(ctx, l.Deposit.Licence, exchange.LicenceSuspended)
@@ -168,7 +168,7 @@ func (k *Keeper) resumeLost(ctx context.Context, system string, id ledger.ID, l 
 		if _, err := k.cfg.Licences.Change(ctx, system, resume); err != nil {
 			return err
 		}
-		if err := k.cfg.Party.Mark(ctx, lifecycle.Mark{Topic: suspendedTopic, ID: id}); err != nil {
+		if err := k.cfg.Member.Mark(ctx, lifecycle.Mark{Topic: suspendedTopic, ID: id}); err != nil {
 			return err
 		}
 	}
@@ -184,7 +184,7 @@ func (k *Keeper) withdrawLost(ctx context.Context, id ledger.ID) (exchange.Depos
 	if l == nil {
 		return exchange.Deposit{}, k.revokeUnmarked(ctx, id)
 	}
-	d, now := &l.Deposit, k.cfg.Party.Clock()
+	d, now := &l.Deposit, k.cfg.Member.Clock()
 	if d.Ended == 0 {
 		d.Ended = min(now.Unix(), d.Until)
 	}

@@ -22,7 +22,7 @@ func IDOf(licence string) (id ledger.ID, ok bool) {
 func (k *Keeper) Repair(ctx context.Context, id ledger.ID) error {
 	defer k.cfg.DB.Lock(string(keyOf(id)))()
 	d, err := k.get(id)
-	if err != nil || d == nil || d.public(id, k.cfg.Party.Clock()).State != exchange.LicenceValid {
+	if err != nil || d == nil || d.public(id, k.cfg.Member.Clock()).State != exchange.LicenceValid {
 		return err
 	}
 	_, err = k.cfg.Licences.IssueDeposit(ctx, "node", d.licenceForm(id))

@@ -27,7 +27,7 @@ func (k *Keeper) queueMark(r record) ([]records.Change, error) {
 func (k *Keeper) markQueued(ctx context.Context, key []byte) error {
 	id := ledger.ID(key[1:])
 	d, err := k.get(id)
-	if err == nil && d != nil && d.public(id, k.cfg.Party.Clock()).State == exchange.LicenceValid {
+	if err == nil && d != nil && d.public(id, k.cfg.Member.Clock()).State == exchange.LicenceValid {
 		err = k.mark(ctx, id, d)
 	}
 	if err != nil {

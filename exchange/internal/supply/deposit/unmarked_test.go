@@ -13,7 +13,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/lifecycle"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -45,8 +45,8 @@ func TestEarlierDepositsGetTheirMarks(t *testing.T) {
 	now := time.Date(2026, 3, 3, 10, 0, 0, 0, time.UTC)
 	until := now.AddDate(1, 0, 0)
 	db := records.NewDB(testStore{file}, keys)
-	p := &party.Party{Config: party.Config{DB: db, Keys: keys, Clock: func() time.Time { return now }}}
-	k := New(Config{Party: p, DB: db, Scans: noScans{}})
+	p := &local.Member{Config: local.Config{DB: db, Keys: keys, Clock: func() time.Time { return now }}}
+	k := New(Config{Member: p, DB: db, Scans: noScans{}})
 
 	item := exchange.CatalogueItem{Item: "deposit/lease", Provider: "11330100MB1234567X"}
 	stored := func(id ledger.ID) deposit {

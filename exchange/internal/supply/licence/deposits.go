@@ -45,7 +45,7 @@ func (r *Registry) Purge(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	if state, _ := l.stateAt(r.party.Clock()); !final(state) && state != exchange.LicenceExpired {
+	if state, _ := l.stateAt(r.member.Clock()); !final(state) && state != exchange.LicenceExpired {
 		return errors.New("purge a licence: it has not ended")
 	}
 	if err := r.storeRow(ctx, key, l, nil); err != nil {
@@ -69,7 +69,7 @@ func (r *Registry) Purge(ctx context.Context, id string) error {
 	if len(rest) == 0 {
 		index = r.serials.Unset(subjectKey(key))
 	}
-	return r.party.DB.Commit(append(changes, index, r.serials.Unset(slotOf(key)), r.licences.Unset(key),
+	return r.member.DB.Commit(append(changes, index, r.serials.Unset(slotOf(key)), r.licences.Unset(key),
 		r.expiries.Unset(key), r.lastAsked.Unset(key))...)
 }
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/supply/licence/refused"
 )
@@ -36,7 +36,7 @@ func DoubtAbout(r *Registry, item exchange.Item, s exchange.Subject) (d refused.
 		if err != nil {
 			return d, err
 		}
-		if (l.Unsaid != nil || l.Unplaced != nil) && r.party.Clock().Sub(party.FromMillis(l.Since)) > stuckAfter {
+		if (l.Unsaid != nil || l.Unplaced != nil) && r.member.Clock().Sub(local.FromMillis(l.Since)) > stuckAfter {
 			return refused.Doubt{Missing: true, Replaced: true}, nil
 		}
 	}

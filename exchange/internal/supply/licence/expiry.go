@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// lapsesSoon is how long before its end a licence is looked after.
-	lapsesSoon = 7 * 24 * time.Hour
+	// expiresSoon is how long before its end a licence is looked after.
+	expiresSoon = 7 * 24 * time.Hour
 	// askedLately is for how long a question about one counts.
 	askedLately = 7 * 24 * time.Hour
 	// notedEvery bounds the writes that questions about one cause.
@@ -40,14 +40,14 @@ func (r *Registry) NoteRequest(item exchange.Item, s exchange.Subject) {
 		err = errors.Join(err, r.noteRequest(key))
 	}
 	if err != nil { // the answer does not wait for it
-		r.party.Log.Warn("failed to record a request for an expiring licence", "err", err)
+		r.member.Log.Warn("failed to record a request for an expiring licence", "err", err)
 	}
 }
 
 func (r *Registry) noteRequest(key []byte) error {
-	now := r.party.Clock()
+	now := r.member.Clock()
 	end, ends, err := r.expiries.Get(key)
-	if err != nil || !ends || end.After(now.Add(lapsesSoon)) {
+	if err != nil || !ends || end.After(now.Add(expiresSoon)) {
 		return err
 	}
 	if len(slotOf(key)) > 0 && !end.After(now) {
@@ -56,24 +56,24 @@ func (r *Registry) noteRequest(key []byte) error {
 	last, _, err := r.lastAsked.Get(key)
 	// The first question after the end counts, however close it follows the one before.
 	if err == nil && (now.Sub(last) >= notedEvery || last.Before(end) && !end.After(now)) {
-		err = r.party.DB.Commit(r.lastAsked.Set(key, now))
+		err = r.member.DB.Commit(r.lastAsked.Set(key, now))
 	}
 	return err
 }
 
-// lapsing is a licence that ends soon, or has ended, and is asked for all the same.
-type lapsing struct {
+// expiring is a licence that ends soon, or has ended, and is asked for all the same.
+type expiring struct {
 	key        []byte
 	end, asked time.Time
 }
 
-func (r *Registry) lapsing() (list []lapsing, err error) {
-	now := r.party.Clock()
+func (r *Registry) expiring() (list []expiring, err error) {
+	now := r.member.Clock()
 	err = r.lastAsked.EachSince(now.Add(-askedLately), func(key []byte, asked time.Time) error {
-		l := lapsing{asked: asked}
+		l := expiring{asked: asked}
 		end, ends, err := r.expiries.Get(key)
 		l.end = end
-		if err != nil || !ends || l.end.After(now.Add(lapsesSoon)) || !l.end.After(now) && l.asked.Before(l.end) {
+		if err != nil || !ends || l.end.After(now.Add(expiresSoon)) || !l.end.After(now) && l.asked.Before(l.end) {
 			return err
 		}
 		l.key = bytes.Clone(key)
@@ -86,9 +86,9 @@ func (r *Registry) lapsing() (list []lapsing, err error) {
 // ExpiryStats counts the licences of this department that somebody asks for and that end soon, or
 // have ended.
 func (r *Registry) ExpiryStats() (soon, ended int64, err error) {
-	list, err := r.lapsing()
+	list, err := r.expiring()
 	for _, l := range list {
-		if l.end.After(r.party.Clock()) {
+		if l.end.After(r.member.Clock()) {
 			soon++
 		} else {
 			ended++
@@ -97,25 +97,25 @@ func (r *Registry) ExpiryStats() (soon, ended int64, err error) {
 	return soon, ended, err
 }
 
-// maxLapsing bounds one list.
-const maxLapsing = 1000
+// maxExpiring bounds one list.
+const maxExpiring = 1000
 
 // Expiring returns them in the order of their ends, and whether there are more.
 func (r *Registry) Expiring() (out []exchange.Lapsing, more bool, err error) {
-	list, err := r.lapsing()
+	list, err := r.expiring()
 	if err != nil {
 		return nil, false, err
 	}
-	slices.SortFunc(list, func(x, y lapsing) int { return x.end.Compare(y.end) })
-	if more = len(list) > maxLapsing; more {
-		list = list[:maxLapsing]
+	slices.SortFunc(list, func(x, y expiring) int { return x.end.Compare(y.end) })
+	if more = len(list) > maxExpiring; more {
+		list = list[:maxExpiring]
 	}
 	for _, found := range list {
 		l, known, err := r.licences.Get(found.key)
 		if err != nil {
 			return nil, false, err
 		} else if known {
-			out = append(out, exchange.Lapsing{Licence: l.public(r.party.Self, r.party.Clock()), Asked: found.asked})
+			out = append(out, exchange.Lapsing{Licence: l.public(r.member.Self, r.member.Clock()), Asked: found.asked})
 		}
 	}
 	return out, more, nil

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/material"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 )
 
@@ -25,7 +25,7 @@ const unusedFor = 24 * time.Hour
 
 // goes notes when a file of a subject's licence goes; the zero time: it stays.
 func (r *Registry) goes(s exchange.Subject, item exchange.Item, file string, at time.Time) (records.Change, error) {
-	key, err := r.party.Keys.LocalTag("file", []byte(string(item)+"\x00"+party.SubjectKey(s)+"\x00"+file))
+	key, err := r.member.Keys.LocalTag("file", []byte(string(item)+"\x00"+local.SubjectKey(s)+"\x00"+file))
 	if err != nil || at.IsZero() {
 		return r.files.Unset(key[:]), err
 	}
@@ -43,7 +43,7 @@ func (r *Registry) filesGo(key []byte, l licence, before []string) (changes []re
 	for _, file := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(l.Files, before)))) {
 		var ends []time.Time
 		if !slices.Contains(l.Files, file) {
-			ends = append(ends, r.party.Clock())
+			ends = append(ends, r.member.Clock())
 		}
 		for _, line := range lines {
 			if slices.Contains(line.Files, file) {
@@ -66,9 +66,9 @@ func (r *Registry) filesGo(key []byte, l licence, before []string) (changes []re
 // end returns when the licence was revoked or expires, or the zero time.
 func (l *licence) end() time.Time {
 	if l.State == exchange.LicenceRevoked {
-		return party.FromMillis(l.Since)
+		return local.FromMillis(l.Since)
 	}
-	return party.FromSeconds(l.ValidTo)
+	return local.FromSeconds(l.ValidTo)
 }
 
 // filesOf returns the files that a licence names in fields that have some.
@@ -89,7 +89,7 @@ func isFileField(item exchange.CatalogueItem, name exchange.Field) bool {
 
 // StoreFile takes a file that belongs to a licence which this department is about to issue.
 func (r *Registry) StoreFile(f exchange.PartForm, content io.Reader) error {
-	if err := f.Subject.Check(r.party.PopulationOf(f.Subject)); err != nil {
+	if err := f.Subject.Check(r.member.PopulationOf(f.Subject)); err != nil {
 		return err
 	}
 	if err := r.awaitLicence(f); err != nil {
@@ -105,11 +105,11 @@ func (r *Registry) StoreFile(f exchange.PartForm, content io.Reader) error {
 // no file of which nobody knows.
 func (r *Registry) awaitLicence(f exchange.PartForm) error {
 	return r.ifUnused(f, func() error {
-		c, err := r.goes(f.Subject, f.Item, f.Part.String(), r.party.Clock().Add(unusedFor))
+		c, err := r.goes(f.Subject, f.Item, f.Part.String(), r.member.Clock().Add(unusedFor))
 		if err != nil {
 			return err
 		}
-		return r.party.DB.Commit(c)
+		return r.member.DB.Commit(c)
 	})
 }
 
@@ -138,7 +138,7 @@ func (r *Registry) dropFiles(ctx context.Context) error {
 		of, err := r.licenceKey(f.Item, f.Subject)
 		return string(of), err
 	}
-	return r.files.Sweep(ctx, r.party.Clock(), licenceLock, func(key []byte) error {
+	return r.files.Sweep(ctx, r.member.Clock(), licenceLock, func(key []byte) error {
 		if p, ok := exchange.ParsePart(f.File); ok {
 			if err := r.vault.DropPart(f.Subject, f.Item, p); err != nil {
 				return err

@@ -20,7 +20,7 @@ func ImportsOf(r *Registry) Imports { return Imports{r.refused, r} }
 // Record stores rows that were not issued, or an import that begins. It decides whose each row is, and ignores those
 // of an item that has no licences.
 func (i Imports) Record(ctx context.Context, rows ...refused.Row) error {
-	p := i.registry.party
+	p := i.registry.member
 	var kept []refused.Row
 	items := map[exchange.Item]bool{}
 	for _, row := range rows {
@@ -61,7 +61,7 @@ func (i Imports) attribute(item exchange.CatalogueItem, row refused.Row) (rows [
 	}
 	row.Kind = exchange.WithheldRow
 	named := row.Form.Subject
-	if i.registry.party.CheckSubject(named) == nil && slices.Contains(item.About, named.Kind) {
+	if i.registry.member.CheckSubject(named) == nil && slices.Contains(item.About, named.Kind) {
 		rows = append(rows, row)
 	}
 	if _, bad := exchange.ParseECertID(row.Form.Replaces); bad == nil {

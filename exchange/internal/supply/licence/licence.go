@@ -12,9 +12,9 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/material"
 	"xinqiao/exchange/internal/core/normalize"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/schema"
 	"xinqiao/exchange/internal/supply/licence/refused"
 	"xinqiao/ledger"
@@ -54,9 +54,9 @@ func final(s exchange.LicenceState) bool {
 // reconcile has a line of the register say what the ledger does, and reports whether it did before. They
 // differ after a restore, and answers go by the ledger; what waits to be said counts unless it comes too late.
 func (r *Registry) reconcile(ctx context.Context, l *licence) (agreed bool, err error) {
-	said, _, err := r.Status(ctx, r.party.Self, &Ref{Material: l.Material})
+	said, _, err := r.Status(ctx, r.member.Self, &Ref{Material: l.Material})
 	if err != nil {
-		return false, party.LedgerError("broker.Licence", err)
+		return false, local.LedgerError("broker.Licence", err)
 	}
 	if said == "" || said == l.State || len(l.Unsaid) > 0 && !final(said) {
 		return true, nil
@@ -67,14 +67,14 @@ func (r *Registry) reconcile(ctx context.Context, l *licence) (agreed bool, err 
 
 func (l *licence) stateAt(now time.Time) (exchange.LicenceState, time.Time) {
 	if l.ValidTo != 0 && now.Unix() >= l.ValidTo && !final(l.State) {
-		return exchange.LicenceExpired, party.FromMillis(l.ValidTo * 1000)
+		return exchange.LicenceExpired, local.FromMillis(l.ValidTo * 1000)
 	}
-	return l.State, party.FromMillis(l.Since)
+	return l.State, local.FromMillis(l.Since)
 }
 
 func (l *licence) public(issuer exchange.Dept, now time.Time) exchange.Licence {
-	out := exchange.Licence{ID: l.ID, Item: l.Item, Issuer: issuer, Subject: l.Subject, IssuedAt: party.FromSeconds(l.IssuedAt), ValidFrom: party.FromSeconds(l.ValidFrom),
-		ValidTo: party.FromSeconds(l.ValidTo), Reason: l.Reason, Material: ledger.ID(l.Material).String()}
+	out := exchange.Licence{ID: l.ID, Item: l.Item, Issuer: issuer, Subject: l.Subject, IssuedAt: local.FromSeconds(l.IssuedAt), ValidFrom: local.FromSeconds(l.ValidFrom),
+		ValidTo: local.FromSeconds(l.ValidTo), Reason: l.Reason, Material: ledger.ID(l.Material).String()}
 	out.State, out.Since = l.stateAt(now)
 	return out
 }
@@ -85,13 +85,13 @@ func licenceError(pointer, msg, hint string) error {
 
 // licenceKey names the register's line about a subject's licence of an item.
 func (r *Registry) licenceKey(item exchange.Item, s exchange.Subject) ([]byte, error) {
-	tag, err := r.party.Keys.LocalTag("licence", []byte(string(item)+"\x00"+party.SubjectKey(s)))
+	tag, err := r.member.Keys.LocalTag("licence", []byte(string(item)+"\x00"+local.SubjectKey(s)))
 	return tag[:], err
 }
 
 // licenceName leads from an identifier, whatever its version, to that line.
 func (r *Registry) licenceName(id exchange.ECertID) ([]byte, error) {
-	tag, err := r.party.Keys.LocalTag("licencename", []byte(id.Type+"\x00"+id.Issuer+"\x00"+id.Serial))
+	tag, err := r.member.Keys.LocalTag("licencename", []byte(id.Type+"\x00"+id.Issuer+"\x00"+id.Serial))
 	return tag[:], err
 }
 
@@ -109,7 +109,7 @@ func (r *Registry) Issue(ctx context.Context, system string, f exchange.LicenceF
 func (r *Registry) issue(ctx context.Context, system string, f exchange.LicenceForm, dryRun bool) (
 	exchange.Licence, error) {
 	var none exchange.Licence
-	if err := f.Check(r.party.PopulationOf(f.Subject)); err != nil {
+	if err := f.Check(r.member.PopulationOf(f.Subject)); err != nil {
 		return none, err
 	}
 	key, err := r.licenceKey(f.Item, f.Subject)
@@ -125,7 +125,7 @@ func (r *Registry) issue(ctx context.Context, system string, f exchange.LicenceF
 	if err != nil {
 		return none, err
 	}
-	form, err := r.party.Keys.LocalTag("form", canon.MustMarshal(f))
+	form, err := r.member.Keys.LocalTag("form", canon.MustMarshal(f))
 	if err != nil {
 		return none, err
 	}
@@ -133,7 +133,7 @@ func (r *Registry) issue(ctx context.Context, system string, f exchange.LicenceF
 	if err != nil {
 		return none, err
 	}
-	defer r.party.DB.Lock("licencename\x00" + string(name))() // no two subjects get one serial number
+	defer r.member.DB.Lock("licencename\x00" + string(name))() // no two subjects get one serial number
 	if key, err = r.lineFor(item, key, name); err != nil {
 		return none, err
 	}
@@ -147,7 +147,7 @@ func (r *Registry) issue(ctx context.Context, system string, f exchange.LicenceF
 			return none, err
 		}
 		if known { // it may have been revoked, and the register be from before
-			if err := r.party.CatchUp(ctx); err != nil {
+			if err := r.member.CatchUp(ctx); err != nil {
 				return none, err
 			}
 			if _, err := r.reconcile(ctx, &l); err != nil {
@@ -165,7 +165,7 @@ func (r *Registry) issue(ctx context.Context, system string, f exchange.LicenceF
 		if err := r.keepLicence(key, l, before); err != nil {
 			return none, err
 		}
-		r.party.Crash("licence-before-vault")
+		r.member.Crash("licence-before-vault")
 	} else if !dryRun {
 		if err := r.replaceLost(ctx, key, l, f, item); err != nil {
 			return none, err
@@ -177,12 +177,12 @@ func (r *Registry) issue(ctx context.Context, system string, f exchange.LicenceF
 	if l, err = r.settle(ctx, key); err != nil {
 		return none, err
 	}
-	state, _ := l.stateAt(r.party.Clock())
+	state, _ := l.stateAt(r.member.Clock())
 	sole := item.Rows == nil && state != exchange.LicenceExpired
 	if err := r.refused.Resolve(refused.Issued{Form: f, New: isNew, Sole: sole}); err != nil {
 		return none, err
 	}
-	r.party.Log.Info("licence issued", "system", system, "item", string(f.Item), "material", ledger.ID(l.Material).String())
+	r.member.Log.Info("licence issued", "system", system, "item", string(f.Item), "material", ledger.ID(l.Material).String())
 	issued, err := r.shownLicence(ctx, l)
 	issued.Seals = seals
 	return issued, err
@@ -200,13 +200,13 @@ func (r *Registry) Check(ctx context.Context, f exchange.LicenceForm) error {
 // licensed returns the catalogue's entry of what is to be issued.
 func (r *Registry) licensed(ctx context.Context, f exchange.LicenceForm) (item exchange.CatalogueItem, err error) {
 	known := false
-	err = r.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		item, known = r.party.Reader.Holdings(v, r.party.Self).Item(f.Item)
-		return r.party.RequireBootstrapped("broker.IssueLicence", v)
+	err = r.member.Ledger.Read(ctx, func(v *ledger.View) error {
+		item, known = r.member.Reader.Holdings(v, r.member.Self).Item(f.Item)
+		return r.member.RequireBootstrapped("broker.IssueLicence", v)
 	})
 	switch {
 	case err != nil:
-		return item, party.LedgerError("broker.IssueLicence", err)
+		return item, local.LedgerError("broker.IssueLicence", err)
 	case !known || !IsItem(item):
 		return item, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownItem, Pointer: "/item", Op: "broker.IssueLicence",
 			Msg:  "this department's catalogue has no such licence",
@@ -258,10 +258,10 @@ func (r *Registry) conforms(f exchange.LicenceForm, item exchange.CatalogueItem)
 // newLicence certifies what f says, as what follows the line before where there is one.
 func (r *Registry) newLicence(ctx context.Context, before licence, known bool, f exchange.LicenceForm,
 	item exchange.CatalogueItem) (l licence, err error) {
-	now := r.party.Clock()
+	now := r.member.Clock()
 	id := exchange.ECertID{Type: f.Type, Issuer: item.Provider, Serial: f.Serial, Version: 1}
 	l = licence{Item: f.Item, Subject: f.Subject, State: exchange.LicenceValid, Since: now.UnixMilli(), IssuedAt: now.Unix(),
-		ValidFrom: party.ToSeconds(f.ValidFrom), ValidTo: party.ToSeconds(f.ValidTo), Unsaid: before.Unsaid}
+		ValidFrom: local.ToSeconds(f.ValidFrom), ValidTo: local.ToSeconds(f.ValidTo), Unsaid: before.Unsaid}
 	switch state, _ := before.stateAt(now); {
 	case f.Replaces != "" && (!known || before.ID != f.Replaces || final(state)):
 		return l, licenceError("/replaces",
@@ -283,7 +283,7 @@ func (r *Registry) newLicence(ctx context.Context, before licence, known bool, f
 			return l, err
 		}
 	}
-	if err := id.Check(r.party.Population); err != nil {
+	if err := id.Check(r.member.Population); err != nil {
 		return l, err
 	}
 	l.ID = id.String()
@@ -295,7 +295,7 @@ func (r *Registry) newLicence(ctx context.Context, before licence, known bool, f
 
 // certify signs the material of a line.
 func (r *Registry) certify(l licence, f exchange.LicenceForm, item exchange.CatalogueItem) (licence, error) {
-	cert, key, err := r.party.Signer("broker.IssueLicence")
+	cert, key, err := r.member.Signer("broker.IssueLicence")
 	if err != nil {
 		return l, err
 	}
@@ -309,8 +309,8 @@ func (r *Registry) certify(l licence, f exchange.LicenceForm, item exchange.Cata
 		}
 	}
 	l.Files = filesOf(item, fields)
-	m, err := material.Issue(r.party.Engine, key, rand.Reader, material.Draft{Item: f.Item, Schema: item.Version, Subject: f.Subject, Issuer: r.party.Self,
-		Cert: cert, IssuedAt: party.FromSeconds(l.IssuedAt), ValidFrom: f.ValidFrom, ValidTo: f.ValidTo,
+	m, err := material.Issue(r.member.Engine, key, rand.Reader, material.Draft{Item: f.Item, Schema: item.Version, Subject: f.Subject, Issuer: r.member.Self,
+		Cert: cert, IssuedAt: local.FromSeconds(l.IssuedAt), ValidFrom: f.ValidFrom, ValidTo: f.ValidTo,
 		Licence: true, Fields: fields, ID: l.Material})
 	if errors.Is(err, material.ErrDraft) {
 		return l, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.IssueLicence",
@@ -373,7 +373,7 @@ func (r *Registry) settle(ctx context.Context, key []byte) (l licence, err error
 	if err := r.store(ctx, key, l); err != nil {
 		return l, err
 	}
-	r.party.Crash("licence-before-ledger")
+	r.member.Crash("licence-before-ledger")
 	if len(l.Unsaid) > 0 {
 		if err := r.PublishStatus(ctx, l.Unsaid); err != nil {
 			return l, err
@@ -383,7 +383,7 @@ func (r *Registry) settle(ctx context.Context, key []byte) (l licence, err error
 		if err := r.markIssued(ctx, l.Item); err != nil {
 			return l, err
 		}
-		r.party.Trace(ctx)
+		r.member.Trace(ctx)
 	}
 	l.Unplaced, l.Unsaid = nil, nil
 	return l, r.licences.Put(key, l, r.unsettled.Done(key))
@@ -394,7 +394,7 @@ const settleEvery = time.Second
 
 // CommitLoop finishes what a stop or a ledger without a quorum has held up, until ctx ends.
 func (r *Registry) CommitLoop(ctx context.Context) {
-	r.unsettled.Every(ctx, r.party.Log, settleEvery, "failed to record licence status changes", r.CommitPending)
+	r.unsettled.Every(ctx, r.member.Log, settleEvery, "failed to record licence status changes", r.CommitPending)
 }
 
 // CommitPending makes one attempt to commit each queued change.
@@ -423,7 +423,7 @@ func (r *Registry) Change(ctx context.Context, system string, c exchange.Licence
 		return none, err
 	}
 	if l.State == c.State && len(l.Unsaid) == 0 { // nothing would be appended, which would show that this node is behind
-		if err := r.party.CatchUp(ctx); err != nil {
+		if err := r.member.CatchUp(ctx); err != nil {
 			return none, err
 		}
 	}
@@ -431,7 +431,7 @@ func (r *Registry) Change(ctx context.Context, system string, c exchange.Licence
 	if err != nil {
 		return none, err
 	}
-	switch state, _ := l.stateAt(r.party.Clock()); {
+	switch state, _ := l.stateAt(r.member.Clock()); {
 	case l.ID != c.ID:
 		return r.changeOther(ctx, system, l, c)
 	case l.State == c.State && agreed: // again, after a failure perhaps
@@ -440,7 +440,7 @@ func (r *Registry) Change(ctx context.Context, system string, c exchange.Licence
 	case state == exchange.LicenceExpired && c.State == exchange.LicenceValid:
 		return none, licenceError("/state", "the licence has expired", "issue its next version with a later expiry")
 	default:
-		l.State, l.Since, l.Reason = c.State, r.party.Clock().UnixMilli(), c.Reason
+		l.State, l.Since, l.Reason = c.State, r.member.Clock().UnixMilli(), c.Reason
 		l.Unsaid = append(l.Unsaid, StatusChange{l.Material, c.State})
 		if err := r.keepLicence(key, l, l.Files); err != nil {
 			return none, err
@@ -449,7 +449,7 @@ func (r *Registry) Change(ctx context.Context, system string, c exchange.Licence
 	if l, err = r.settle(ctx, key); err != nil {
 		return none, err
 	}
-	r.party.Log.Info("licence changed", "system", system, "state", string(c.State), "reason", c.Reason, "material", ledger.ID(l.Material).String())
+	r.member.Log.Info("licence changed", "system", system, "state", string(c.State), "reason", c.Reason, "material", ledger.ID(l.Material).String())
 	return r.shownLicence(ctx, l)
 }
 
@@ -480,7 +480,7 @@ func (r *Registry) shownLicence(ctx context.Context, l licence) (exchange.Licenc
 	if _, err := r.reconcile(ctx, &l); err != nil {
 		return exchange.Licence{}, err
 	}
-	return l.public(r.party.Self, r.party.Clock()), nil
+	return l.public(r.member.Self, r.member.Clock()), nil
 }
 
 // findLicence returns the register's line about a licence, in whatever version it is.

@@ -9,9 +9,9 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/material"
 	"xinqiao/exchange/internal/core/memo"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/core/seal"
 	"xinqiao/exchange/internal/supply/licence/refused"
@@ -30,7 +30,7 @@ type Vault interface {
 
 // A Registry issues and tracks one department's licences. It is safe for concurrent use.
 type Registry struct {
-	party     *party.Party
+	member    *local.Member
 	vault     Vault
 	stage     Stage
 	keepFiles time.Duration
@@ -52,10 +52,10 @@ type Registry struct {
 }
 
 // New returns a Registry and declares its tables. Attachments outlive their licence by keepFiles.
-func New(p *party.Party, vault Vault, stage Stage, keepFiles time.Duration, mayIssue func() error) *Registry {
+func New(p *local.Member, vault Vault, stage Stage, keepFiles time.Duration, mayIssue func() error) *Registry {
 	unsettled := records.NewPlain(p.DB, "unsettled", records.Empty(), records.UntilDone, records.Kept)
 	r := &Registry{
-		party: p, vault: vault, stage: stage, keepFiles: keepFiles, mayIssue: mayIssue, refused: refused.New(p),
+		member: p, vault: vault, stage: stage, keepFiles: keepFiles, mayIssue: mayIssue, refused: refused.New(p),
 		sealRoots: func() seal.Roots { return seal.Roots{} },
 		licences:  newLicences(p.DB),
 		serials:   newSerials(p.DB),
@@ -65,7 +65,7 @@ func New(p *party.Party, vault Vault, stage Stage, keepFiles time.Duration, mayI
 		uploading: records.NewTimed[upload](p.DB, "upload", records.UntilExpired, records.Kept),
 		uploaded:  records.NewTimed[upload](p.DB, "uploaded", records.UntilExpired, records.Kept),
 		queued:    unsettled,
-		unsettled: jobs.NewQueue(unsettled, p.Clock, jobs.Options[struct{}]{Quiet: party.IsTransient}),
+		unsettled: jobs.NewQueue(unsettled, p.Clock, jobs.Options[struct{}]{Quiet: local.IsTransient}),
 	}
 	r.statuses = batcher{write: r.writeStatus, size: p.Ledger.Size, clock: p.Clock}
 	return r

@@ -61,7 +61,7 @@ func (r *Registry) isLost(ctx context.Context, key []byte, l licence) (bool, err
 // isCurrent reports whether a licence is valid or suspended. It asks the ledger, as a restored register may not know.
 func (r *Registry) isCurrent(ctx context.Context, l licence) (bool, error) {
 	_, err := r.reconcile(ctx, &l)
-	state, _ := l.stateAt(r.party.Clock())
+	state, _ := l.stateAt(r.member.Clock())
 	return err == nil && !final(state) && state != exchange.LicenceExpired, err
 }
 
@@ -72,7 +72,7 @@ func (r *Registry) replaceLost(ctx context.Context, key []byte, l licence, f exc
 	if err != nil || !lost {
 		return err
 	}
-	l.IssuedAt = r.party.Clock().Unix()
+	l.IssuedAt = r.member.Clock().Unix()
 	if l, err = r.certify(l, f, item); err != nil {
 		return err
 	}

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/material"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -48,19 +48,19 @@ func (r *Registry) marker(item exchange.Item) (id [16]byte, ok bool, err error) 
 	if err != nil || !ok {
 		return id, false, err
 	}
-	tag, err := r.party.Keys.LocalTag("licence marker", []byte(item))
+	tag, err := r.member.Keys.LocalTag("licence marker", []byte(item))
 	copy(id[copy(id[:], tag[:len(id)-epochSize]):], epoch)
 	return id, true, err
 }
 
-func (r *Registry) ownStatuses(ctx context.Context) (list grounds.Standings, err error) {
-	err = r.party.Ledger.Read(ctx, func(v *ledger.View) (err error) {
-		if list, err = r.party.Reader.Standings(v, r.party.Self); errors.Is(err, grounds.ErrStandings) {
+func (r *Registry) ownStatuses(ctx context.Context) (list decision.StatusList, err error) {
+	err = r.member.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+		if list, err = r.member.Reader.StatusList(v, r.member.Self); errors.Is(err, decision.ErrStatusList) {
 			return nil
 		}
 		return err
 	})
-	return list, party.LedgerError("broker.Licence", err)
+	return list, local.LedgerError("broker.Licence", err)
 }
 
 // markIssued publishes the item's marker unless the ledger has it. Call it after the licence is stored: a backup then
@@ -71,7 +71,7 @@ func (r *Registry) markIssued(ctx context.Context, item exchange.Item) error {
 		return err
 	}
 	list, err := r.ownStatuses(ctx)
-	if err != nil || slices.ContainsFunc(list, func(s material.Standings) bool { _, has := s.Of(id); return has }) {
+	if err != nil || slices.ContainsFunc(list, func(s material.StatusList) bool { _, has := s.Of(id); return has }) {
 		return err
 	}
 	return r.PublishStatus(ctx, []StatusChange{{id, exchange.LicenceValid}})
@@ -89,13 +89,13 @@ func (r *Registry) materialID(ctx context.Context, identifier string) (id [16]by
 }
 
 // MaterialOf returns the id under which the ledger has the status of a licence. It needs no running node.
-func MaterialOf(keys party.Keys, identifier string) ([16]byte, error) {
+func MaterialOf(keys local.Keys, identifier string) ([16]byte, error) {
 	tag, err := keys.LocalTag("licence material", []byte(identifier))
 	return [16]byte(tag[:]), err
 }
 
 func (r *Registry) statusOf(ctx context.Context, identifier string) ([16]byte, exchange.LicenceState, error) {
-	id, err := MaterialOf(r.party.Keys, identifier)
+	id, err := MaterialOf(r.member.Keys, identifier)
 	if err != nil {
 		return id, "", err
 	}
@@ -136,23 +136,23 @@ func (r *Registry) changeOther(ctx context.Context, system string, line licence,
 	if err := r.PublishStatus(ctx, []StatusChange{{id, c.State}}); err != nil {
 		return exchange.Licence{}, err
 	}
-	now := r.party.Clock()
-	r.party.Log.Info("lost licence revoked", "system", system, "reason", c.Reason, "material", ledger.ID(id).String())
+	now := r.member.Clock()
+	r.member.Log.Info("lost licence revoked", "system", system, "reason", c.Reason, "material", ledger.ID(id).String())
 	lost := licence{ID: c.ID, Item: line.Item, Subject: line.Subject, Material: id, State: c.State,
 		Since: now.UnixMilli(), Reason: c.Reason}
-	return lost.public(r.party.Self, now), nil
+	return lost.public(r.member.Self, now), nil
 }
 
 // Lost compares a register that was restored at a ledger size with the current ledger. It returns the items that may
 // lack licences, and whether a lost licence that is no longer valid could be issued again unnoticed.
 func (r *Registry) Lost(ctx context.Context, size uint64, vaultLost bool) (
 	items []exchange.Item, unidentified bool, err error) {
-	var catalogue []grounds.Listed
+	var catalogue []decision.Listed
 	var version uint64
 	var recovered bool // a disaster recovery may have dropped markers
-	if err := r.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		catalogue = r.party.Reader.Holdings(v, r.party.Self).Items
-		version = v.Fact(ledger.FactStatus, string(r.party.Self)).Ref().Version
+	if err := r.member.Ledger.Read(ctx, func(v *ledger.View) error {
+		catalogue = r.member.Reader.Holdings(v, r.member.Self).Items
+		version = v.Fact(ledger.FactStatus, string(r.member.Self)).Ref().Version
 		recovered = v.Fact(ledger.FactRecovery, string(exchange.Authority)).Ref().Version > size
 		return nil
 	}); err != nil {
@@ -184,7 +184,7 @@ func IsItem(c exchange.CatalogueItem) bool {
 }
 
 // markedSince reports whether the list has a marker, or one of the same item and a later epoch.
-func markedSince(list grounds.Standings, marker [16]byte) bool {
+func markedSince(list decision.StatusList, marker [16]byte) bool {
 	for _, part := range list {
 		for id := range slices.Chunk(part.Resumed, len(marker)) {
 			if bytes.HasPrefix(id, marker[:len(marker)-epochSize]) && bytes.Compare(id, marker[:]) >= 0 {
@@ -200,13 +200,13 @@ func markedSince(list grounds.Standings, marker [16]byte) bool {
 func (r *Registry) unknownSince(version, size uint64) (bool, error) {
 	changed := map[[16]byte]bool{}
 	for newer := version > size; newer && version > 0; {
-		_, e, err := r.party.EntryAt(version - 1)
+		_, e, err := r.member.EntryAt(version - 1)
 		if errors.Is(err, ledger.ErrArchived) {
 			return true, nil
 		} else if err != nil {
 			return false, err
 		}
-		list, err := material.DecodeStandings(e.Fact.Content)
+		list, err := material.DecodeStatusList(e.Fact.Content)
 		if err != nil {
 			return false, err
 		}

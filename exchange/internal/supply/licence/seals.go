@@ -26,7 +26,7 @@ func (r *Registry) sealsOf(ctx context.Context, f exchange.PartForm) (*exchange.
 		file := chunks.NewReader(f.Part.Size, func(n int) ([]byte, error) {
 			return r.vault.Piece(f.Subject, f.Item, f.Part, n)
 		})
-		result, err := seal.Verify(ctx, r.party.Engine, r.sealRoots(), file, f.Part.Size)
+		result, err := seal.Verify(ctx, r.member.Engine, r.sealRoots(), file, f.Part.Size)
 		return new(result.SealReport), len(result.Findings) * findingSize, err
 	})
 }

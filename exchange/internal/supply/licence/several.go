@@ -26,7 +26,7 @@ func subjectKey(key []byte) []byte { return key[:gm.HashSize:gm.HashSize] }
 
 func slotOf(key []byte) []byte { return key[gm.HashSize:] }
 
-func (r *Registry) lock(key []byte) (unlock func()) { return r.party.DB.Lock(string(subjectKey(key))) }
+func (r *Registry) lock(key []byte) (unlock func()) { return r.member.DB.Lock(string(subjectKey(key))) }
 
 // lineKeys returns the keys under which the subject may have a line. The list of slots shares the table of serial
 // numbers, whose keys are tags of another purpose.
@@ -98,7 +98,7 @@ func (r *Registry) checkRoom(item exchange.CatalogueItem, key []byte) error {
 		return err
 	}
 	others = slices.DeleteFunc(others, func(l licence) bool {
-		state, _ := l.stateAt(r.party.Clock())
+		state, _ := l.stateAt(r.member.Clock())
 		return final(state) || state == exchange.LicenceExpired
 	})
 	switch {

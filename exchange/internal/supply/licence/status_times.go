@@ -22,7 +22,7 @@ type statusChanges struct {
 }
 
 func (c statusChanges) add(leaf ledger.Leaf, e ledger.Entry) error {
-	list, err := material.DecodeStandings(e.Fact.Content)
+	list, err := material.DecodeStatusList(e.Fact.Content)
 	for chunk := range slices.Chunk(slices.Concat(list.Suspended, list.Revoked, list.Replaced, list.Resumed), 16) {
 		id := [16]byte(chunk)
 		if state, _ := list.Of(id); c.states[id] != state {
@@ -37,7 +37,7 @@ func (c statusChanges) add(leaf ledger.Leaf, e ledger.Entry) error {
 // status list itself has no times.
 func (r *Registry) recoverStatusTimes(ctx context.Context, from uint64) error {
 	c := statusChanges{map[[16]byte]exchange.LicenceState{}, map[[16]byte]int64{}}
-	err := r.party.EachOwnEntry(ctx, from, func(leaf ledger.Leaf, e ledger.Entry) error {
+	err := r.member.EachOwnEntry(ctx, from, func(leaf ledger.Leaf, e ledger.Entry) error {
 		if e.Fact == nil || e.Fact.Type != ledger.FactStatus || e.Fact.Action != ledger.Set {
 			return nil
 		}
@@ -55,12 +55,12 @@ func (r *Registry) recoverStatusTimes(ctx context.Context, from uint64) error {
 	for id, at := range c.times {
 		changes = append(changes, r.serials.Set(statusTimeKey(id), binary.BigEndian.AppendUint64(nil, uint64(at))))
 	}
-	return r.party.DB.Commit(changes...)
+	return r.member.DB.Commit(changes...)
 }
 
 // startFrom takes the states in the version at an index as known.
 func (r *Registry) startFrom(c statusChanges, index uint64) error {
-	leaf, e, err := r.party.EntryAt(index)
+	leaf, e, err := r.member.EntryAt(index)
 	if errors.Is(err, ledger.ErrArchived) {
 		return nil
 	} else if err != nil {

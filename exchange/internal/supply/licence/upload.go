@@ -50,15 +50,15 @@ func uploadLock(key []byte) string { return "upload\x00" + string(key) }
 // Upload begins to take a file for a licence, or says how far it has come. The same system and
 // form are the same file, for a day after its last piece.
 func (r *Registry) Upload(ctx context.Context, system string, f exchange.FileForm) (exchange.Upload, error) {
-	if err := f.Check(r.party.PopulationOf(f.Subject)); err != nil {
+	if err := f.Check(r.member.PopulationOf(f.Subject)); err != nil {
 		return exchange.Upload{}, err
 	}
-	tag, err := r.party.Keys.LocalTag("upload", append([]byte(system+"\x00"), canon.MustMarshal(f)...))
+	tag, err := r.member.Keys.LocalTag("upload", append([]byte(system+"\x00"), canon.MustMarshal(f)...))
 	if err != nil {
 		return exchange.Upload{}, err
 	}
 	id := ledger.ID(tag[:len(ledger.ID{})])
-	defer r.party.DB.Lock(uploadLock(id[:]))()
+	defer r.member.DB.Lock(uploadLock(id[:]))()
 	u, known, err := r.upload(id)
 	if known && u.Value != "" && !r.placed(exchange.LicenceForm{Subject: f.Subject, Item: f.Item}, u.Value) {
 		known, err = false, r.uploaded.Delete(id[:]) // it was purged with a deposit
@@ -67,7 +67,7 @@ func (r *Registry) Upload(ctx context.Context, system string, f exchange.FileFor
 		return u.public(id), err
 	}
 	full, err := r.uploadsFull(system)
-	if err == nil && full && r.party.ClockAgreed(ctx) {
+	if err == nil && full && r.member.ClockAgreed(ctx) {
 		if err = r.dropIdle(ctx, r.uploading, stalledFor); err == nil {
 			full, err = r.uploadsFull(system)
 		}
@@ -116,11 +116,11 @@ func (r *Registry) keepUpload(id ledger.ID, u upload) error {
 	if u.Value != "" {
 		table, changes = r.uploaded, []records.Change{r.uploading.Unset(id[:])}
 	}
-	c, err := table.Set(id[:], r.party.Clock().Add(unusedFor), u)
+	c, err := table.Set(id[:], r.member.Clock().Add(unusedFor), u)
 	if err != nil {
 		return err
 	}
-	return r.party.DB.Commit(append(changes, c)...)
+	return r.member.DB.Commit(append(changes, c)...)
 }
 
 // Receive takes a piece of a file, the next one. A piece that is there already changes nothing.
@@ -131,7 +131,7 @@ func (r *Registry) Receive(_ context.Context, system, id string, n int, piece []
 	if err != nil {
 		return none, noUpload()
 	}
-	defer r.party.DB.Lock(uploadLock(eid[:]))()
+	defer r.member.DB.Lock(uploadLock(eid[:]))()
 	u, known, err := r.upload(eid)
 	switch {
 	case err != nil:
@@ -166,7 +166,7 @@ func (r *Registry) Receive(_ context.Context, system, id string, n int, piece []
 		if err := r.stage.Unstage(eid, u.Form.Pieces()); err != nil {
 			return none, err
 		}
-		r.party.Log.Info("licence attachment uploaded", "system", system, "item", string(u.Form.Item),
+		r.member.Log.Info("licence attachment uploaded", "system", system, "item", string(u.Form.Item),
 			"bytes", u.Form.Size)
 	}
 	return u.public(eid), nil
@@ -200,13 +200,13 @@ func (r *Registry) dropUpload(id ledger.ID, pieces int) error {
 	if err := r.stage.Unstage(id, pieces); err != nil {
 		return err
 	}
-	return r.party.DB.Commit(r.uploading.Unset(id[:]), r.uploaded.Unset(id[:]))
+	return r.member.DB.Commit(r.uploading.Unset(id[:]), r.uploaded.Unset(id[:]))
 }
 
 // dropIdle throws away those of a kind that nobody has gone on with for so long.
 func (r *Registry) dropIdle(ctx context.Context, table records.Timed[upload], idle time.Duration) error {
 	lock := func(key []byte) (string, error) { return uploadLock(key), nil }
-	return table.Sweep(ctx, r.party.Clock().Add(unusedFor-idle), lock, func(key []byte) error {
+	return table.Sweep(ctx, r.member.Clock().Add(unusedFor-idle), lock, func(key []byte) error {
 		u, _, err := table.Get(key)
 		if err != nil {
 			return err

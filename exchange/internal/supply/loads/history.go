@@ -16,7 +16,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -86,7 +86,7 @@ type Ledger interface {
 type History struct {
 	Self   exchange.Dept
 	Ledger Ledger
-	Keys   party.Keys
+	Keys   local.Keys
 	Engine gm.Engine
 
 	factKeys sync.Map // an item → the key at which its fact was last seen
@@ -186,7 +186,7 @@ func (h *History) read(version uint64) (e entry, err error) {
 
 // change returns the change that records e.
 func (h *History) change(e entry) (c ledger.FactChange, err error) {
-	e.Salt = party.Nonce()
+	e.Salt = local.Nonce()
 	plain, err := canon.Marshal(e.detail)
 	if err != nil {
 		return c, err

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"xinqiao/crypto/gm"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/supply/sealed"
 	"xinqiao/exchange/internal/supply/vaultdir"
 )
@@ -24,11 +24,11 @@ const (
 type Uploads struct {
 	root string
 	dir  *vaultdir.Dir
-	keys party.Keys
+	keys local.Keys
 }
 
 // NewUploads returns the uploads in a vault. intercept may be nil.
-func NewUploads(vault string, keys party.Keys, intercept vaultdir.Interceptor) *Uploads {
+func NewUploads(vault string, keys local.Keys, intercept vaultdir.Interceptor) *Uploads {
 	dir := vaultdir.New(vault)
 	dir.Intercept = intercept
 	return &Uploads{root: vault, dir: dir, keys: keys}

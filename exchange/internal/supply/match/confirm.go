@@ -56,7 +56,7 @@ func (r *record) confirmation(f matches.ConfirmForm) exchange.Question {
 }
 
 func (s *Service) checkConfirmForm(ctx context.Context, r *record, f matches.ConfirmForm) error {
-	if err := r.confirmation(f).Check(s.party.Population); err != nil {
+	if err := r.confirmation(f).Check(s.member.Population); err != nil {
 		return err
 	}
 	item, err := s.item(ctx, r.Form.Holder, f.Item)

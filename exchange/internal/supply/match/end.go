@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/matches"
 	"xinqiao/ledger"
@@ -32,34 +32,34 @@ func (s *Service) Cancel(ctx context.Context, by matches.Caller, id string) (mat
 // withdrawDuty puts a cancellation on the ledger, so that no restore revives the match.
 func (s *Service) withdrawDuty(ctx context.Context, r *record) error {
 	const op = "match.Cancel"
-	if err := s.party.Sync(ctx); err != nil {
+	if err := s.member.Sync(ctx); err != nil {
 		return err
 	}
-	duty, err := s.party.Fact(ctx, ledger.FactAuthority, r.Authority)
+	duty, err := s.member.Fact(ctx, ledger.FactAuthority, r.Authority)
 	if err != nil || duty == nil || !duty.Active {
-		return party.LedgerError(op, err)
+		return local.LedgerError(op, err)
 	}
-	entry := s.party.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: r.Authority,
-		Action: ledger.Withdraw, Provider: r.Form.Holder, Grantee: s.party.Self})
-	return s.party.Append(ctx, op, entry)
+	entry := s.member.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: r.Authority,
+		Action: ledger.Withdraw, Provider: r.Form.Holder, Grantee: s.member.Self})
+	return s.member.Append(ctx, op, entry)
 }
 
 // Expire deletes a match in three stages: its roll and the names on its bad lines after a day, its hits once they may
 // not be read, and then the rest.
 func (s *Service) Expire(ctx context.Context) error {
 	lockName := func(key []byte) string { return matchFolder(key).lockName() }
-	return s.ends.Fire(ctx, s.party.Clock(), lockName, s.expire)
+	return s.ends.Fire(ctx, s.member.Clock(), lockName, s.expire)
 }
 
 func (s *Service) expire(t records.Timer) ([]records.Change, error) {
 	r, err := s.load(t.Key)
-	if err == ErrNoMatch { // the node stopped while it prepared the match
+	if err == errNoMatch { // the node stopped while it prepared the match
 		return s.files.remove(matchFolder(t.Key).all())
 	} else if err != nil {
 		return nil, err
 	}
-	now := s.party.Clock()
-	end := party.Later(r.Expires, r.HitsUntil)
+	now := s.member.Clock()
+	end := local.Later(r.Expires, r.HitsUntil)
 	expired := []file{r.folder().badNames()} // no timer fires before r.Expires
 	if now.Before(end) {
 		names, err := s.files.remove(expired...)
@@ -77,8 +77,8 @@ func (s *Service) expire(t records.Timer) ([]records.Change, error) {
 		return append(append(hits, rest...), s.matches.Unset(r.key), s.due.Done(r.key)), err
 	}
 	if isOpen(r.State) {
-		r.stop(ErrTooLate)
-		r.note(ErrTooLate)
+		r.stop(errTooLate)
+		r.note(errTooLate)
 	}
 	stored, err := s.changesOf(r, 0)
 	return append(append(hits, stored...), s.ends.Set(records.Timer{At: end.Add(recordLife), Key: r.key})), err

@@ -7,13 +7,13 @@ import (
 
 // Errors of the requester's side.
 var (
-	ErrNoMatch error = &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
+	errNoMatch error = &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
 		Msg: "this caller has no such match", Hint: "check the ID; a node keeps a match for 30 days after its end"}
-	ErrTooLate error = &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeExpired,
+	errTooLate error = &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeExpired,
 		Msg: "the match did not finish in time, and its roll was deleted", Hint: hintRestart}
-	ErrNoAccess error = &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeCredentials,
+	errNoAccess error = &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeCredentials,
 		Msg: "the calling system has lost its access", Hint: hintRestart}
-	ErrSignAgain error = &exchange.Error{Kind: exchange.Expired, Code: exchange.DenyUnsigned,
+	errSignAgain error = &exchange.Error{Kind: exchange.Expired, Code: exchange.DenyUnsigned,
 		Msg:  "the signatures expired, or were used up, before the admission arrived",
 		Hint: "have both officers sign the match again"}
 )

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -20,7 +20,7 @@ type file string
 
 // accessFolder has the files that the erasure of an access deletes.
 func accessFolder(holder exchange.Dept, entry ledger.ID) folder {
-	return folder("a" + string(party.BodyKey(holder, entry)) + "\x00")
+	return folder("a" + string(local.BodyKey(holder, entry)) + "\x00")
 }
 
 // matchFolder has what the requester has read from its own table.

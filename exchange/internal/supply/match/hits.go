@@ -60,7 +60,7 @@ func (s *Service) readPage(r *record, n int) (page []hit, err error) {
 
 // writePages stores hits from a page on. It does not bring back what a disposal or an erasure has just deleted.
 func (s *Service) writePages(ctx context.Context, r *record, first int, hits []hit) error {
-	defer s.party.DB.Lock(r.hitFolder().lockName())()
+	defer s.member.DB.Lock(r.hitFolder().lockName())()
 	if err := s.checkResult(ctx, r); err != nil {
 		return err
 	}
@@ -74,7 +74,7 @@ func (s *Service) writePages(ctx context.Context, r *record, first int, hits []h
 			changes = append(changes, change)
 			first++
 		}
-		if err := s.party.DB.Commit(changes...); err != nil {
+		if err := s.member.DB.Commit(changes...); err != nil {
 			return err
 		}
 	}

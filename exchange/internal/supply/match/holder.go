@@ -8,7 +8,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/supply/delivery"
 	"xinqiao/exchange/internal/supply/roll"
@@ -21,8 +21,8 @@ var ErrNoRoll error = &exchange.Error{Kind: exchange.NotFound, Code: exchange.De
 
 // HolderConfig is what a Holder needs.
 type HolderConfig struct {
-	Party *party.Party
-	Index *delivery.Log
+	Member *local.Member
+	Index  *delivery.Log
 	// Permitted fails unless an admission is committed, and nothing that it depends on was withdrawn.
 	Permitted func(ctx context.Context, admission ledger.ID) error
 	Yield     func(context.Context) // optional: lets exchanges go first
@@ -32,7 +32,7 @@ type HolderConfig struct {
 // It is safe for concurrent use.
 type Holder struct {
 	cfg        HolderConfig
-	party      *party.Party
+	member     *local.Member
 	admissions records.Table[admission] // by entry
 	ends       *records.Timers
 	files      files
@@ -57,9 +57,9 @@ func (a admission) hasRoll() bool { return a.Size > 0 && a.Received == chunksOf(
 
 // NewHolder returns a Holder and declares its tables.
 func NewHolder(cfg HolderConfig) *Holder {
-	db := cfg.Party.DB
+	db := cfg.Member.DB
 	admissions := records.NewTable[admission](db, "admission", records.UntilExpired, records.Deleted)
-	return &Holder{cfg: cfg, party: cfg.Party, admissions: admissions, files: newFiles(db),
+	return &Holder{cfg: cfg, member: cfg.Member, admissions: admissions, files: newFiles(db),
 		ends: records.NewTimers("admission", admissions, nil), waiting: make(chan *run, maxWaiting),
 		runs: map[ledger.ID]*run{}}
 }
@@ -67,18 +67,18 @@ func NewHolder(cfg HolderConfig) *Holder {
 // Admit returns the changes by which a requester may send a roll. The caller commits them with the entry's response.
 func (h *Holder) Admit(entry ledger.ID, from exchange.Dept, request gm.Digest, roll exchange.Subject) (
 	[]records.Change, error) {
-	until := h.party.Clock().Add(exchange.RollLife)
+	until := h.member.Clock().Add(exchange.RollLife)
 	stored, err := h.admissions.Set(entry[:],
 		admission{Requester: from, Request: request, Roll: roll, Until: until.UnixMilli()})
 	return []records.Change{stored, h.ends.Set(records.Timer{At: until, Key: entry[:]})}, err
 }
 
-func (h *Holder) folder(entry ledger.ID) folder { return accessFolder(h.party.Self, entry) }
+func (h *Holder) folder(entry ledger.ID) folder { return accessFolder(h.member.Self, entry) }
 
 // get returns a requester's unexpired admission.
 func (h *Holder) get(from exchange.Dept, entry ledger.ID) (admission, error) {
 	a, _, err := h.admissions.Get(entry[:])
-	if err == nil && (a.Requester != from || h.party.Clock().UnixMilli() >= a.Until) {
+	if err == nil && (a.Requester != from || h.member.Clock().UnixMilli() >= a.Until) {
 		err = ErrNoRoll
 	}
 	return a, err
@@ -90,7 +90,7 @@ func (h *Holder) Receive(ctx context.Context, from exchange.Dept, msg []byte) ([
 	if err := canon.Unmarshal(msg, &c); err != nil {
 		return nil, badRoll("a chunk is malformed")
 	}
-	defer h.party.DB.Lock(h.folder(c.Admission).lockName())()
+	defer h.member.DB.Lock(h.folder(c.Admission).lockName())()
 	a, err := h.get(from, c.Admission)
 	if err != nil {
 		return nil, err
@@ -99,17 +99,17 @@ func (h *Holder) Receive(ctx context.Context, from exchange.Dept, msg []byte) ([
 		return nil, err
 	}
 	if int(c.Number) == a.Received && !a.hasRoll() {
-		h.party.Crash("holder-before-chunk")
+		h.member.Crash("holder-before-chunk")
 		if err := h.add(ctx, &a, c); err != nil {
 			return nil, err
 		}
-		h.party.Crash("holder-after-chunk")
+		h.member.Crash("holder-after-chunk")
 	}
 	return canon.Marshal(uint32(a.Received))
 }
 
 func (h *Holder) add(ctx context.Context, a *admission, c chunk) error {
-	data, err := h.party.Unseal(c.sealContext(), c.Sealed)
+	data, err := h.member.Unseal(c.sealContext(), c.Sealed)
 	if exchange.Is(err, exchange.Unavailable) {
 		return err
 	} else if err != nil {
@@ -140,10 +140,10 @@ func (h *Holder) accept(ctx context.Context, entry ledger.ID, a admission) error
 		return err
 	}
 	pause := pauser(ctx, h.cfg.Yield)
-	if err := roll.File(data).Check(h.party.Engine, a.Roll, h.party.Population, pause); err != nil {
-		return cmp.Or(h.erase(h.party.Self, entry), badRoll(err.Error()))
+	if err := roll.File(data).Check(h.member.Engine, a.Roll, h.member.Population, pause); err != nil {
+		return cmp.Or(h.erase(h.member.Self, entry), badRoll(err.Error()))
 	}
-	return h.cfg.Index.IndexRoll(h.party.Self, entry, roll.File(data).People(pause))
+	return h.cfg.Index.IndexRoll(h.member.Self, entry, roll.File(data).People(pause))
 }
 
 func badRoll(cause string) error {
@@ -153,7 +153,7 @@ func badRoll(cause string) error {
 
 // Erase deletes what this node keeps under an access of a match, as either party.
 func (h *Holder) Erase(holder exchange.Dept, entry ledger.ID) error {
-	defer h.party.DB.Lock(accessFolder(holder, entry).lockName())()
+	defer h.member.DB.Lock(accessFolder(holder, entry).lockName())()
 	return h.erase(holder, entry)
 }
 
@@ -162,12 +162,12 @@ func (h *Holder) erase(holder exchange.Dept, entry ledger.ID) error {
 	if err != nil || len(changes) == 0 {
 		return err
 	}
-	return h.party.DB.Commit(changes...)
+	return h.member.DB.Commit(changes...)
 }
 
 func (h *Holder) removal(holder exchange.Dept, entry ledger.ID) ([]records.Change, error) {
 	changes, err := h.files.remove(accessFolder(holder, entry).all())
-	if err != nil || holder != h.party.Self {
+	if err != nil || holder != h.member.Self {
 		return changes, err
 	}
 	h.dropRun(entry)
@@ -181,7 +181,7 @@ func (h *Holder) removal(holder exchange.Dept, entry ledger.ID) ([]records.Chang
 // Expire deletes the admissions that are a day old, with their rolls and results.
 func (h *Holder) Expire(ctx context.Context) error {
 	lockName := func(key []byte) string { return h.folder(ledger.ID(key)).lockName() }
-	return h.ends.Fire(ctx, h.party.Clock(), lockName, func(t records.Timer) ([]records.Change, error) {
-		return h.removal(h.party.Self, ledger.ID(t.Key))
+	return h.ends.Fire(ctx, h.member.Clock(), lockName, func(t records.Timer) ([]records.Change, error) {
+		return h.removal(h.member.Self, ledger.ID(t.Key))
 	})
 }

@@ -49,7 +49,7 @@ type run struct {
 // stored and stays the only one: otherwise each retry would be another match, against newer data.
 func (h *Holder) Result(ctx context.Context, from exchange.Dept, entry ledger.ID, request gm.Digest, source Source) (
 	Result, error) {
-	defer h.party.DB.Lock(h.folder(entry).lockName())()
+	defer h.member.DB.Lock(h.folder(entry).lockName())()
 	a, err := h.get(from, entry)
 	switch {
 	case err != nil:
@@ -69,7 +69,7 @@ func (h *Holder) Result(ctx context.Context, from exchange.Dept, entry ledger.ID
 	}
 	h.dropRun(entry) // after a failure, the next request starts again
 	switch {
-	case h.party.Clock().Sub(r.finished) > runLife:
+	case h.member.Clock().Sub(r.finished) > runLife:
 		return Result{}, ErrRunning
 	case r.err != nil:
 		return r.result, r.err
@@ -141,7 +141,7 @@ func (h *Holder) work(ctx context.Context) {
 			var origin lookup.Origin
 			r.err = h.match(lookup.WithOrigin(ctx, &origin), r)
 			r.result.Load = origin.Load
-			r.finished = h.party.Clock()
+			r.finished = h.member.Clock()
 			close(r.done)
 		}
 	}
@@ -152,17 +152,17 @@ func (h *Holder) match(ctx context.Context, r *run) error {
 	if err != nil {
 		return err
 	}
-	started := h.party.Clock()
+	started := h.member.Clock()
 	people := roll.File(data).People(pauser(ctx, h.cfg.Yield))
 	findings, asOf, err := r.source(ctx, people)
 	if err != nil {
 		return err
 	}
-	h.party.Crash("holder-during-match")
+	h.member.Crash("holder-during-match")
 	if want := r.admission.Roll.RollSize(); len(findings) != want {
 		return fmt.Errorf("the source has matched %d people instead of %d", len(findings), want)
 	}
-	r.result, r.table, err = newResult(h.party.Engine, people, findings)
+	r.result, r.table, err = newResult(h.member.Engine, people, findings)
 	r.result.DataTime = cmp.Or(asOf, started).UnixMilli()
 	return err
 }

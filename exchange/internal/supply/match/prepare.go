@@ -11,7 +11,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/supply/roll"
 	"xinqiao/exchange/matches"
@@ -35,7 +35,7 @@ func (s *Service) Prepare(ctx context.Context, by matches.Caller, key string, f 
 	if err != nil {
 		return none, err
 	}
-	if err := s.party.Recheck(ctx, func() error { return s.checkForm(ctx, r) }); err != nil {
+	if err := s.member.Recheck(ctx, func() error { return s.checkForm(ctx, r) }); err != nil {
 		return none, err
 	}
 	select {
@@ -49,13 +49,13 @@ func (s *Service) Prepare(ctx context.Context, by matches.Caller, key string, f 
 	if err != nil {
 		return none, err
 	}
-	sum := s.party.Engine.Sum(canon.MustMarshal(f), data)
-	if r.Input, err = s.party.Keys.LocalTag("form", sum[:]); err != nil {
+	sum := s.member.Engine.Sum(canon.MustMarshal(f), data)
+	if r.Input, err = s.member.Keys.LocalTag("form", sum[:]); err != nil {
 		return none, err
 	}
-	defer s.party.DB.Lock(r.folder().lockName())()
+	defer s.member.DB.Lock(r.folder().lockName())()
 	switch known, err := s.load(r.key); {
-	case err == ErrNoMatch:
+	case err == errNoMatch:
 	case err != nil:
 		return none, err
 	case known.Input == r.Input:
@@ -74,10 +74,10 @@ func (s *Service) Prepare(ctx context.Context, by matches.Caller, key string, f 
 }
 
 func (s *Service) newRecord(by matches.Caller, key string, f matches.Form) (r *record, err error) {
-	now := s.party.Clock().UTC().Truncate(time.Millisecond)
+	now := s.member.Clock().UTC().Truncate(time.Millisecond)
 	r = &record{System: by.System, Unit: by.Unit, Match: matches.Match{State: matches.Prepared, Form: f, Created: now,
 		Expires: earlier(now.Add(exchange.RollLife), f.NotAfter.Truncate(time.Second)),
-		Ledger:  s.party.Ledger.Origin(), Requester: s.party.Self}}
+		Ledger:  s.member.Ledger.Origin(), Requester: s.member.Self}}
 	if r.ID, err = s.idOf(by, key); err != nil {
 		return nil, err
 	}
@@ -96,7 +96,7 @@ func earlier(a, b time.Time) time.Time {
 func (s *Service) checkForm(ctx context.Context, r *record) error {
 	q := r.question()
 	q.Subject = exchange.RollSubject(1, gm.Digest{}) // the roll is not known yet
-	if err := q.Check(s.party.Population); err != nil {
+	if err := q.Check(s.member.Population); err != nil {
 		return err
 	}
 	item, err := s.item(ctx, q.Holder, q.Item)
@@ -115,17 +115,17 @@ func (s *Service) checkForm(ctx context.Context, r *record) error {
 
 func (s *Service) item(ctx context.Context, holder exchange.Dept, name exchange.Item) (
 	item exchange.CatalogueItem, err error) {
-	err = s.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	err = s.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		known := false
-		if v.Fact(ledger.FactMember, string(holder)) == nil || holder == s.party.Self {
+		if v.Fact(ledger.FactMember, string(holder)) == nil || holder == s.member.Self {
 			return invalid("/holder", "%s is not another member of this exchange", holder)
 		}
-		if item, known = s.party.Reader.Holdings(v, holder).Item(name); !known {
+		if item, known = s.member.Reader.Holdings(v, holder).Item(name); !known {
 			return invalid("/item", "the catalogue of %s has no item %s", holder, name)
 		}
 		return nil
 	})
-	return item, party.LedgerError("match.item", err)
+	return item, local.LedgerError("match.item", err)
 }
 
 func (s *Service) checkRoom(ctx context.Context, by matches.Caller) error {
@@ -138,7 +138,7 @@ func (s *Service) checkRoom(ctx context.Context, by matches.Caller) error {
 }
 
 func (s *Service) create(ctx context.Context, r *record, data []byte) error {
-	read, err := roll.Read(data, r.Form.Layout, s.party.Population, r.Created, pauser(ctx, s.cfg.Yield))
+	read, err := roll.Read(data, r.Form.Layout, s.member.Population, r.Created, pauser(ctx, s.cfg.Yield))
 	if err != nil {
 		return err
 	}
@@ -152,7 +152,7 @@ func (s *Service) create(ctx context.Context, r *record, data []byte) error {
 	for _, warning := range read.Warnings {
 		r.Warnings = append(r.Warnings, matches.Warning{Message: warning.Error(), Key: warning})
 	}
-	r.Roll = read.File.Subject(s.party.Engine, r.People).ID
+	r.Roll = read.File.Subject(s.member.Engine, r.People).ID
 	if r.Authority, err = s.registerDuty(ctx, r, "duty", r.question(), dutyReads); err != nil {
 		return err
 	}
@@ -197,7 +197,7 @@ func (s *Service) writeFiles(r *record, read roll.Roll) error {
 	r.NamesSize = len(names)
 	r.Chunks = chunksOf(r.RollSize)
 	// The timer comes first, so that a crash leaves no roll behind for good.
-	if err := s.party.DB.Commit(s.ends.Set(records.Timer{At: r.Expires, Key: r.key})); err != nil {
+	if err := s.member.DB.Commit(s.ends.Set(records.Timer{At: r.Expires, Key: r.key})); err != nil {
 		return err
 	}
 	in := r.folder()

@@ -21,7 +21,7 @@ const (
 
 // Run advances the signed matches and their confirmations until ctx ends.
 func (s *Service) Run(ctx context.Context) {
-	s.due.Every(ctx, s.party.Log, runEvery, "failed to advance a match", func(ctx context.Context) error {
+	s.due.Every(ctx, s.member.Log, runEvery, "failed to advance a match", func(ctx context.Context) error {
 		return s.due.RunOnce(ctx, s.takeTurn)
 	})
 }
@@ -37,7 +37,7 @@ func (s *Service) takeTurn(ctx context.Context, job jobs.Job[time.Time]) error {
 
 // advance takes one step of a match and stores its outcome. Repeating a step after a crash has no further effect.
 func (s *Service) advance(ctx context.Context, key []byte) (advanced bool, _ error) {
-	defer s.party.DB.Lock(matchFolder(key).lockName())()
+	defer s.member.DB.Lock(matchFolder(key).lockName())()
 	r, err := s.load(key)
 	if err != nil || !r.State.Running() && !r.confirming() {
 		return false, err
@@ -57,7 +57,7 @@ func (s *Service) advance(ctx context.Context, key []byte) (advanced bool, _ err
 		r.Pause = jobs.Backoff(r.Pause, firstPause, longPause)
 	}
 	if err != nil {
-		s.party.Log.Info("a step of a match failed", "match", r.ID, "state", string(r.State), "err", err)
+		s.member.Log.Info("a step of a match failed", "match", r.ID, "state", string(r.State), "err", err)
 	}
 	r.note(err)
 	return err == nil, s.save(r, r.Pause)
@@ -68,11 +68,11 @@ func (s *Service) step(ctx context.Context, r *record) error {
 	defer cancel()
 	switch {
 	case !s.cfg.MayAsk(r.System):
-		return ErrNoAccess
+		return errNoAccess
 	case r.confirming():
 		return s.confirmSome(ctx, r)
-	case !s.party.Clock().Before(r.Expires):
-		return ErrTooLate
+	case !s.member.Clock().Before(r.Expires):
+		return errTooLate
 	case r.State == matches.Admitting:
 		return s.admit(ctx, r)
 	case r.State == matches.Sending:
@@ -87,7 +87,7 @@ func (r *record) stop(cause error) {
 	switch {
 	case r.confirming():
 		r.Confirmation.Running = false
-	case cause == ErrSignAgain:
+	case cause == errSignAgain:
 		r.State = matches.Prepared
 		r.Signatures = nil
 	case exchange.Is(cause, exchange.Denied):

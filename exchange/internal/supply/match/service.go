@@ -10,7 +10,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/jobs"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/supply/delivery"
 	"xinqiao/exchange/matches"
@@ -40,7 +40,7 @@ type Gate interface {
 
 // Config is what a Service needs.
 type Config struct {
-	Party    *party.Party
+	Member   *local.Member
 	Index    *delivery.Log
 	Exchange Exchange
 	Duties   Duties
@@ -54,7 +54,7 @@ type Config struct {
 // A Service prepares and runs its department's matches. It is safe for concurrent use.
 type Service struct {
 	cfg     Config
-	party   *party.Party
+	member  *local.Member
 	matches records.Table[[]byte] // record as JSON, by keyOf
 	due     jobs.Queue[time.Time]
 	ends    *records.Timers
@@ -105,24 +105,25 @@ func entryOf(a *matches.Access) ledger.ID {
 
 // New returns a Service and declares its tables.
 func New(cfg Config) *Service {
-	db := cfg.Party.DB
+	db := cfg.Member.DB
 	table := records.NewTable[[]byte](db, "match", records.UntilExpired, records.Kept)
 	due := jobs.NewQueue(records.NewPlain(db, "matchdue", records.Times(), records.UntilDone, records.Kept),
-		cfg.Party.Clock,
+		cfg.Member.Clock,
 		jobs.Options[time.Time]{Due: func(j jobs.Job[time.Time]) time.Time { return j.Value }, Workers: stepsAtOnce})
-	return &Service{cfg: cfg, party: cfg.Party, matches: table, due: due, ends: records.NewTimers("match", table, nil),
+	return &Service{cfg: cfg, member: cfg.Member, matches: table, due: due, ends: records.NewTimers("match", table,
+		nil),
 		files: newFiles(db), reading: make(chan struct{}, filesAtOnce)}
 }
 
 // keyOf returns the key of a caller's match. Without an ID it is the prefix of them all.
 func (s *Service) keyOf(by matches.Caller, id string) ([]byte, error) {
-	owner, err := s.party.Keys.LocalTag("match", canon.MustMarshal([]string{by.System, string(by.Unit)}))
+	owner, err := s.member.Keys.LocalTag("match", canon.MustMarshal([]string{by.System, string(by.Unit)}))
 	return append(owner[:16], id...), err
 }
 
 // idOf returns the ID that an idempotency key stands for.
 func (s *Service) idOf(by matches.Caller, key string) (string, error) {
-	tag, err := s.party.Keys.LocalTag("match", canon.MustMarshal([]string{by.System, string(by.Unit), key}))
+	tag, err := s.member.Keys.LocalTag("match", canon.MustMarshal([]string{by.System, string(by.Unit), key}))
 	return hex.EncodeToString(tag[:16]), err
 }
 
@@ -132,7 +133,7 @@ func (s *Service) load(key []byte) (*record, error) {
 		return nil, err
 	}
 	if !found {
-		return nil, ErrNoMatch
+		return nil, errNoMatch
 	}
 	r := &record{key: key}
 	return r, json.Unmarshal(raw, r)
@@ -140,7 +141,7 @@ func (s *Service) load(key []byte) (*record, error) {
 
 func (s *Service) find(by matches.Caller, id string) (*record, error) {
 	if !exchange.ValidID(id) {
-		return nil, ErrNoMatch
+		return nil, errNoMatch
 	}
 	key, err := s.keyOf(by, id)
 	if err != nil {
@@ -163,7 +164,7 @@ func (s *Service) changesOf(r *record, pause time.Duration) (changes []records.C
 	}
 	next := s.due.Done(r.key)
 	if r.State.Running() || r.confirming() {
-		next = s.due.Enqueue(r.key, s.party.Clock().Add(pause))
+		next = s.due.Enqueue(r.key, s.member.Clock().Add(pause))
 	}
 	raw, err := json.Marshal(r)
 	if err != nil {
@@ -178,7 +179,7 @@ func (s *Service) save(r *record, pause time.Duration) error {
 	if err != nil {
 		return err
 	}
-	return s.party.DB.Commit(changes...)
+	return s.member.DB.Commit(changes...)
 }
 
 // update changes a caller's match between two of its steps.
@@ -188,7 +189,7 @@ func (s *Service) update(ctx context.Context, by matches.Caller, id string, chan
 	if err != nil {
 		return matches.Match{}, err
 	}
-	defer s.party.DB.Lock(r.folder().lockName())()
+	defer s.member.DB.Lock(r.folder().lockName())()
 	if r, err = s.load(r.key); err != nil {
 		return matches.Match{}, err
 	}

@@ -17,11 +17,11 @@ func (s *Service) checkOfficers(ctx context.Context, r *record) error {
 	if r.Form.Supervisor == "" {
 		return invalid("/supervisor", "a match needs a supervisor, who signs it with the operator")
 	}
-	operator, err := s.party.ActiveTicket(ctx, "match", "/operator", r.Form.Operator, false)
+	operator, err := s.member.ActiveTicket(ctx, "match", "/operator", r.Form.Operator, false)
 	if err != nil {
 		return err
 	}
-	supervisor, err := s.party.ActiveTicket(ctx, "match", "/supervisor", r.Form.Supervisor, true)
+	supervisor, err := s.member.ActiveTicket(ctx, "match", "/supervisor", r.Form.Supervisor, true)
 	switch {
 	case err != nil:
 		return err
@@ -70,7 +70,7 @@ func (s *Service) verify(r *record, signature exchange.Signature) (err error) {
 	if signature.By != r.Form.Operator && signature.By != r.Form.Supervisor {
 		return exchange.Errorf("only the match's operator and supervisor sign it")
 	}
-	proof := s.party.OperatorProof(signature.By, signature.By == r.Form.Supervisor)
+	proof := s.member.OperatorProof(signature.By, signature.By == r.Form.Supervisor)
 	proof.SignedAt = signature.At.Unix()
 	if proof.Signature, err = gm.ParseSignature(signature.Value); err != nil {
 		return exchange.Errorf("it is not an SM2 signature")
@@ -79,12 +79,12 @@ func (s *Service) verify(r *record, signature exchange.Signature) (err error) {
 	switch {
 	case s.expired(signature):
 		return exchange.Errorf("it is over an hour old: sign again")
-	case proof.Fault(s.party.Engine, signed, s.party.Clock()) != "":
+	case proof.Fault(s.member.Engine, signed, s.member.Clock()) != "":
 		return exchange.Errorf("it is for another match, from another key than the roster's, or dated in the future")
 	}
 	return nil
 }
 
 func (s *Service) expired(signature exchange.Signature) bool {
-	return s.party.Clock().Sub(signature.At) >= exchange.SignatureLife
+	return s.member.Clock().Sub(signature.At) >= exchange.SignatureLife
 }

@@ -12,7 +12,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/envelope"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/supply/roll"
 	"xinqiao/exchange/matches"
 	"xinqiao/policy"
@@ -26,7 +26,7 @@ func (s *Service) admit(ctx context.Context, r *record) error {
 	switch {
 	case err != nil && strings.HasPrefix(exchange.AsError(err).Pointer, "/signatures"),
 		slices.Equal(policy.Codes(a.Reasons), []exchange.Code{exchange.DenyUnsigned}):
-		return ErrSignAgain
+		return errSignAgain
 	case err != nil:
 		return err
 	}
@@ -53,7 +53,7 @@ func (s *Service) sendChunk(ctx context.Context, r *record) error {
 	if err != nil {
 		return err
 	}
-	s.party.Crash("match-before-chunk")
+	s.member.Crash("match-before-chunk")
 	if err := s.cfg.Gate.MaySend(ctx, r.System, r.Admission.Exchange); err != nil { // last, just before it leaves
 		return err
 	}
@@ -61,7 +61,7 @@ func (s *Service) sendChunk(ctx context.Context, r *record) error {
 	if err != nil {
 		return err
 	}
-	s.party.Crash("match-after-chunk")
+	s.member.Crash("match-after-chunk")
 	var received int // after a restore of either node it is not the next number
 	if canon.Unmarshal(reply, &received) != nil || received < 0 || received > r.Chunks || received == r.ChunksSent {
 		return forged("it does not acknowledge the chunk")
@@ -92,12 +92,12 @@ func (s *Service) sealChunk(ctx context.Context, r *record) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	holder, err := s.party.ActiveRecipient(ctx, "match.send", r.Form.Holder)
+	holder, err := s.member.ActiveRecipient(ctx, "match.send", r.Form.Holder)
 	if err != nil {
 		return nil, err
 	}
 	c := chunk{Admission: entryOf(r.Admission), Size: uint32(r.RollSize), Number: uint32(r.ChunksSent)}
-	if c.Sealed, err = envelope.Seal(s.party.Engine, rand.Reader, c.sealContext(), data, holder); err != nil {
+	if c.Sealed, err = envelope.Seal(s.member.Engine, rand.Reader, c.sealContext(), data, holder); err != nil {
 		return nil, err
 	}
 	return canon.Marshal(c)
@@ -115,7 +115,7 @@ func (s *Service) fetchResult(ctx context.Context, r *record) error {
 	if err := denialOf(a); err != nil {
 		return err
 	}
-	s.party.Crash("match-before-download")
+	s.member.Crash("match-before-download")
 	table, err := s.cfg.Gate.Download(ctx, r.System, a.ID)
 	if hasCode(err, exchange.CodeReleaseLate) { // after a long outage, another access releases the same file
 		r.Attempt++
@@ -129,9 +129,9 @@ func (s *Service) fetchResult(ctx context.Context, r *record) error {
 	}
 	counts.AsOf = a.AsOf
 	r.Counts = &counts
-	r.HitsUntil = earlier(party.AddPeriod(a.Receipt.Time, a.Retain), r.Form.NotAfter).Truncate(time.Second)
+	r.HitsUntil = earlier(local.AddPeriod(a.Receipt.Time, a.Retain), r.Form.NotAfter).Truncate(time.Second)
 	r.State = matches.Done
-	s.party.Crash("match-before-done")
+	s.member.Crash("match-before-done")
 	return nil
 }
 

@@ -153,16 +153,16 @@ type Verdict struct {
 	Term string
 }
 
-// Judge takes a trimmed cell, and the day of the data as 2006-01-02.
-func (r *Rule) Judge(cell, day string) Verdict {
-	v := r.judge(cell, day)
+// Evaluate takes a trimmed cell, and the day of the data as 2006-01-02.
+func (r *Rule) Evaluate(cell, day string) Verdict {
+	v := r.evaluate(cell, day)
 	if len(v.Term) > longestCell && v.Force != InForce {
 		v.Term = Digest(v.Term)
 	}
 	return v
 }
 
-func (r *Rule) judge(cell, day string) Verdict {
+func (r *Rule) evaluate(cell, day string) Verdict {
 	if v, answered := r.answerFor(cell); answered {
 		return v
 	}
@@ -173,15 +173,15 @@ func (r *Rule) judge(cell, day string) Verdict {
 	case saysAny && forAny != InForce && !isEmpty(cell) && ForceOf(r.title, cell) != InForce:
 		return Verdict{forAny, Any}
 	case r.Kind == EndDate:
-		return r.judgeDate(cell, day)
+		return r.evaluateDate(cell, day)
 	case (r.Kind == Remark || saysAny && slices.Contains(r.Counts, "")) && isEmpty(cell):
 		return Verdict{InForce, ""}
 	case r.closed:
 		return Verdict{UnknownForce, cell}
 	case saysAny && forAny == InForce:
-		return r.judgeUnanswered(Describes, cell)
+		return r.evaluateUnanswered(Describes, cell)
 	}
-	return r.judgeUnanswered(r.Kind, cell)
+	return r.evaluateUnanswered(r.Kind, cell)
 }
 
 // answerFor returns the answer that names a cell, whole or by a word in it.
@@ -214,19 +214,19 @@ func (r *Rule) answerFor(cell string) (v Verdict, answered bool) {
 	return v, answered
 }
 
-func (r *Rule) judgeDate(cell, day string) Verdict {
+func (r *Rule) evaluateDate(cell, day string) Verdict {
 	switch force := r.deadline.Force(cell, day); {
 	case force == InForce:
 		return Verdict{InForce, ""}
 	case force == Ended:
 		return Verdict{r.forces[Passed], Passed}
 	case r.forces[Passed] == InForce:
-		return r.judgeUnanswered(Describes, cell)
+		return r.evaluateUnanswered(Describes, cell)
 	}
 	return Verdict{UnknownForce, cell}
 }
 
-func (r *Rule) judgeUnanswered(kind Kind, cell string) Verdict {
+func (r *Rule) evaluateUnanswered(kind Kind, cell string) Verdict {
 	var open bool
 	switch {
 	case kind == Status && maritalWord.MatchString(cell):
@@ -258,7 +258,7 @@ func Stands(title, term string, force Force) bool {
 	switch {
 	case force == InForce:
 		return term == Any || term == Passed || !IsDigest(term) && WordOf(term) == "" &&
-			(r.Kind == EndDate && isEmpty(term) || r.Kind != EndDate && r.Judge(term, "").Force == InForce)
+			(r.Kind == EndDate && isEmpty(term) || r.Kind != EndDate && r.Evaluate(term, "").Force == InForce)
 	case r.Kind == Fact || WordOf(term) != "":
 		return false
 	case term == Any || term == Passed:

@@ -75,7 +75,7 @@ func TestTallyAgreesWithItsRule(t *testing.T) {
 		tally := NewTally(rule, day)
 		for seed := range 1500 {
 			cell := strings.Join(cells.Example(seed), "")
-			if got, want := tally.Add(cell, seed), rule.Judge(cell, day); got.Force != want.Force {
+			if got, want := tally.Add(cell, seed), rule.Evaluate(cell, day); got.Force != want.Force {
 				t.Errorf("%s %q: got %v, want %v", title, cell, got, want)
 			}
 		}

@@ -58,7 +58,7 @@ func withOutside(titles []string) []string {
 func ruleInTable(title string, a Answers) Rule {
 	rule := NewRule(title, a, normalize.Format{})
 	unasked := func(term string) bool {
-		return !IsDigest(term) && WordOf(term) == "" && rule.judgeUnanswered(rule.Kind, term).Force == InForce
+		return !IsDigest(term) && WordOf(term) == "" && rule.evaluateUnanswered(rule.Kind, term).Force == InForce
 	}
 	if !rule.Kind.MayEndRows() && slices.ContainsFunc(a.Ordinary, unasked) {
 		return rule.Proven(Remark) // the owner knows that the column matters, so its other values are open
@@ -105,8 +105,8 @@ func NewTable(titles []string, answers []Answers, day string, name int, identify
 // TakeHeading is Outside.TakeHeading.
 func (t *Table) TakeHeading(cells []string) bool { return t.outside.TakeHeading(cells) }
 
-// Judge says whether a row counts. mark is that of table.Row. A row that has ended raises no question.
-func (t *Table) Judge(cells []string, mark string, line int) Force {
+// Evaluate says whether a row counts. mark is that of table.Row. A row that has ended raises no question.
+func (t *Table) Evaluate(cells []string, mark string, line int) Force {
 	force := InForce
 	width := len(t.columns) - 2
 	outside := [...]string{t.outside.Mark(mark, cells, t.notes), t.outside.Section}

@@ -73,7 +73,7 @@ func (t *Tally) Add(cell string, line int) Verdict {
 		term.Rows++
 		return term.Verdict
 	}
-	v := t.judgeOnce(cell)
+	v := t.evaluateOnce(cell)
 	remembered := len(t.cells) < maxTerms && len(cell) <= longestCell
 	t.many = t.many || !remembered
 	if term = t.termOf(v, line, remembered); term == nil {
@@ -86,17 +86,17 @@ func (t *Tally) Add(cell string, line int) Verdict {
 	return term.Verdict
 }
 
-// judgeOnce is Judge with a memory for cells that recur in a column of many values, as employers do.
-func (t *Tally) judgeOnce(cell string) Verdict {
+// evaluateOnce is Judge with a memory for cells that recur in a column of many values, as employers do.
+func (t *Tally) evaluateOnce(cell string) Verdict {
 	const maxVerdicts, maxBytes = 16_384, 96
 	if v, known := t.verdicts[cell]; known {
 		return v
 	}
 	if !t.many || len(t.verdicts) == maxVerdicts || len(cell) > maxBytes {
-		return t.Judge(cell, t.day)
+		return t.Evaluate(cell, t.day)
 	}
 	cell = strings.Clone(cell) // the verdict may have a part of it
-	t.verdicts[cell] = t.Judge(cell, t.day)
+	t.verdicts[cell] = t.Evaluate(cell, t.day)
 	return t.verdicts[cell]
 }
 

@@ -10,7 +10,7 @@ import (
 	"xinqiao/exchange/matches"
 )
 
-func (s *sheet) newJudge(l matches.Layout, now time.Time) (*reading.Table, error) {
+func (s *sheet) newEvaluator(l matches.Layout, now time.Time) (*reading.Table, error) {
 	answers, bad := reading.ParseAnswers(s.titles, l.InForce, l.NotInForce)
 	if bad != "" {
 		return nil, invalid("/layout/inForce",
@@ -21,7 +21,7 @@ func (s *sheet) newJudge(l matches.Layout, now time.Time) (*reading.Table, error
 
 // whyLeftOut returns "" for a row that counts.
 func (r *reader) whyLeftOut(row table.Row) matches.Cause {
-	switch r.judge.Judge(row.Cells, row.Mark, row.Line) {
+	switch r.judge.Evaluate(row.Cells, row.Mark, row.Line) {
 	case reading.Ended:
 		return matches.NotInForce
 	case reading.UnknownForce:

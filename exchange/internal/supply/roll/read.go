@@ -76,7 +76,7 @@ func readWith(judge *reading.Table, data []byte, l matches.Layout, p exchange.Po
 	defer s.Close()
 	r := reader{Roll: Roll{Layout: l, BadNames: map[int]string{}}, population: p, judge: judge}
 	if judge == nil {
-		if r.judge, err = s.newJudge(l, now); err != nil {
+		if r.judge, err = s.newEvaluator(l, now); err != nil {
 			return Roll{}, err
 		}
 	}

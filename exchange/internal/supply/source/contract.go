@@ -213,7 +213,7 @@ func (m *Mapping) splitUnconfirmed(f exchange.CatalogueField, values []Literal) 
 func (m *Mapping) isFilledIn(column string) func(Literal) bool {
 	rule := reading.NewRule(m.titleOf(column), reading.Answers{Ends: []string{reading.Any}}, m.CellFormat)
 	return func(value Literal) bool {
-		return rule.Judge(string(value), "").Force == reading.Ended || rule.Kind == reading.Status &&
+		return rule.Evaluate(string(value), "").Force == reading.Ended || rule.Kind == reading.Status &&
 			reading.ForceOf("", string(value)) == reading.InForce
 	}
 }

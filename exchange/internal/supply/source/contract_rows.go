@@ -94,7 +94,7 @@ func (m *Mapping) StatusOf(names []string, cell func(column string) (string, boo
 			continue
 		}
 		rule := m.lastHindsight().apply(name, m.RuleOf(name))
-		if force := rule.Judge(normalize.Text(raw), today).Force; force != reading.InForce {
+		if force := rule.Evaluate(normalize.Text(raw), today).Force; force != reading.InForce {
 			status = max(status, statusFor(force, m.titleOf(name)))
 		}
 	}

@@ -229,7 +229,7 @@ func (x *Index) addRecord(r Row, kind rowKind) error {
 		subject = x.group(x.Owners[0].Key)
 	}
 	if x.survey.outdated {
-		x.survey.judgeRow(r, subject)
+		x.survey.evaluateRow(r, subject)
 		return nil
 	}
 	for _, t := range x.periods {

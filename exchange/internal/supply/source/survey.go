@@ -20,16 +20,16 @@ type survey struct {
 	item  *Mapping
 	asOf  time.Time // the time of the data
 	known hindsight // with which the rows are judged
-	// outdated is set once lookBack is certain to return ErrReadAgain. The remaining rows then need only judgeRow.
+	// outdated is set once lookBack is certain to return ErrReadAgain. The remaining rows then need only evaluateRow.
 	outdated bool
 
 	// From the first row on:
 	builder  *profile.Builder
-	day      string         // of the data
-	columns  []judgedColumn // those of the header, then those outside the cells
-	cells    []string       // of the current row, by column
-	width    int            // of the header
-	foreign  string         // the column of the subjects, if it may have other people's numbers
+	day      string            // of the data
+	columns  []evaluatedColumn // those of the header, then those outside the cells
+	cells    []string          // of the current row, by column
+	width    int               // of the header
+	foreign  string            // the column of the subjects, if it may have other people's numbers
 	outside  reading.Outside
 	sheet    string // of the current row
 	families families
@@ -40,8 +40,8 @@ type survey struct {
 	dated     bool            // the day of the data matters; set by finish
 }
 
-// A judgedColumn has what the cells of a column have said so far.
-type judgedColumn struct {
+// An evaluatedColumn has what the cells of a column have said so far.
+type evaluatedColumn struct {
 	*reading.Tally
 	name string
 	// members counts, by term, the other rows of the households in which a row has that term.
@@ -89,11 +89,11 @@ func (s *survey) begin(header []Column) error {
 		}
 		spec := m.specOf(c)
 		spec.Status = rule.Kind == reading.Status
-		s.judge(name, rule)
+		s.evaluate(name, rule)
 		columns = append(columns, profile.Column{Name: strings.Clone(c.Name), Spec: spec})
 	}
 	for _, name := range []string{reading.MarkColumn, reading.SheetColumn, reading.HeadingColumn} {
-		s.judge(name, m.RuleOf(name))
+		s.evaluate(name, m.RuleOf(name))
 	}
 	s.builder = profile.NewBuilder(columns)
 	s.cells = make([]string, len(s.columns))
@@ -104,9 +104,9 @@ func (s *survey) begin(header []Column) error {
 	return nil
 }
 
-func (s *survey) judge(name string, rule reading.Rule) {
+func (s *survey) evaluate(name string, rule reading.Rule) {
 	tally := reading.NewTally(s.known.apply(name, rule), s.day)
-	s.columns = append(s.columns, judgedColumn{Tally: tally, name: name, members: map[string]int{}})
+	s.columns = append(s.columns, evaluatedColumn{Tally: tally, name: name, members: map[string]int{}})
 }
 
 func (m *Mapping) specOf(c Column) profile.Spec {
@@ -142,13 +142,13 @@ func (s *survey) add(r Row, subject string) (judged judgement, err error) {
 			return judgement{status: undeclared}, err
 		}
 	}
-	judged = s.judgeRow(r, subject)
+	judged = s.evaluateRow(r, subject)
 	s.builder.Add(subject, s.cells[:s.width])
 	return judged, nil
 }
 
-// judgeRow is add without the profile, for a row after the first.
-func (s *survey) judgeRow(r Row, subject string) (judged judgement) {
+// evaluateRow is add without the profile, for a row after the first.
+func (s *survey) evaluateRow(r Row, subject string) (judged judgement) {
 	cells := s.cells[:s.width]
 	for i := range cells {
 		cells[i] = normalize.Text(r.Cells[i])
@@ -171,7 +171,7 @@ func (s *survey) judgeRow(r Row, subject string) (judged judgement) {
 			s.noteSign(familySign{at, v, s.families.subject})
 		}
 	}
-	judged.worsen(s.judgeByFamily(judged.status))
+	judged.worsen(s.evaluateByFamily(judged.status))
 	if judged.status < NotInForce {
 		s.counted++
 	}

@@ -14,14 +14,14 @@ import (
 // A columnReport compares what one load shows of a column with what the contract says about it.
 type columnReport struct {
 	quality.ColumnReading
-	judgedColumn
+	evaluatedColumn
 	terms    ColumnContract
 	measured *profile.Column // nil outside the cells
 	inLookup bool            // a lookup sees the column only if the contract names it
 }
 
 func (s *survey) readColumn(p *profile.Profile, at int) columnReport {
-	c := columnReport{judgedColumn: s.columns[at], inLookup: s.item.Contract.queried}
+	c := columnReport{evaluatedColumn: s.columns[at], inLookup: s.item.Contract.queried}
 	c.terms = s.item.Contract.byColumn[profile.Fold(c.name)]
 	c.Name = c.name
 	c.Label = c.name

@@ -78,8 +78,8 @@ func (s *survey) reachesSome(sign familySign) bool {
 	return c.Reaches(sign.verdict.Term, c.Blank > 0)
 }
 
-// judgeByFamily returns what the other rows of its household mean for the current row, which has its own status.
-func (s *survey) judgeByFamily(own RowStatus) (judged judgement) {
+// evaluateByFamily returns what the other rows of its household mean for the current row, which has its own status.
+func (s *survey) evaluateByFamily(own RowStatus) (judged judgement) {
 	if own >= NotInForce {
 		return judged
 	}

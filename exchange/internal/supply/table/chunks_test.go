@@ -71,8 +71,8 @@ func TestStreamLimits(t *testing.T) {
 		size int64 // if the file claims another
 		want string
 	}{
-		{head, MaxStreamSize + 1, "larger than 8 GiB"},
-		{"PK\x03\x04" + rows[:headSize], MaxSize + 1, "save it as CSV"},
+		{head, maxStreamSize + 1, "larger than 8 GiB"},
+		{"PK\x03\x04" + rows[:headSize], maxSize + 1, "save it as CSV"},
 		{head + strings.Repeat("a", maxRow), 0, "longer than 16 MiB"},
 		{head + "a\n" + strings.Repeat("1,a\n", previewRows) + `1,"` + rows, 0, "line 103: a stray or unclosed quote"},
 		{head + rows[:2*chunkSize], 3 * chunkSize, io.ErrUnexpectedEOF.Error()},

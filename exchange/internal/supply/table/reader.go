@@ -12,11 +12,11 @@ import (
 	"xinqiao/exchange/internal/core/normalize"
 )
 
-// MaxSize is the size of the largest file that Open accepts, in bytes.
-const MaxSize = 256 << 20
+// maxSize is the size of the largest file that Open accepts, in bytes.
+const maxSize = 256 << 20
 
-// MaxStreamSize is the size of the largest text file that Stream accepts, in bytes.
-const MaxStreamSize int64 = 8 << 30
+// maxStreamSize is the size of the largest text file that Stream accepts, in bytes.
+const maxStreamSize int64 = 8 << 30
 
 const (
 	headSize    = 64 << 10 // enough to detect the format
@@ -126,8 +126,8 @@ type Reader struct {
 
 // Open detects the format of data and finds the header row. It fails if one of o.Columns is missing.
 func Open(data []byte, o Options) (*Reader, error) {
-	if len(data) > MaxSize {
-		return nil, exchange.Errorf("the file is larger than %d MiB", MaxSize>>20)
+	if len(data) > maxSize {
+		return nil, exchange.Errorf("the file is larger than %d MiB", maxSize>>20)
 	}
 	if err := checkBinaryFormat(data, bytes.NewReader(data)); err != nil {
 		return nil, err
@@ -162,7 +162,7 @@ func ReadAll(in io.Reader) ([]byte, error) {
 	} else if isWorkbook(head) {
 		return nil, tooLarge("more than 32 MiB, the limit of this command")
 	}
-	return io.ReadAll(io.LimitReader(io.MultiReader(bytes.NewReader(head), in), MaxSize+1))
+	return io.ReadAll(io.LimitReader(io.MultiReader(bytes.NewReader(head), in), maxSize+1))
 }
 
 // CheckSize fails if a file is too large for Stream. It reads only the beginning.
@@ -172,16 +172,16 @@ func CheckSize(file io.ReaderAt, size int64) error {
 }
 
 func readHead(file io.ReaderAt, size int64) ([]byte, error) {
-	if size > MaxStreamSize {
+	if size > maxStreamSize {
 		return nil, exchange.Errorf("the file is larger than %d GiB: export fewer columns, or use a database source",
-			MaxStreamSize>>30)
+			maxStreamSize>>30)
 	}
 	head := make([]byte, min(size, headSize))
 	if err := readAt(file, head, 0); err != nil {
 		return nil, err
 	}
-	if size > MaxSize && isWorkbook(head) {
-		return nil, exchange.Errorf("the workbook is larger than %d MiB: save it as CSV", MaxSize>>20)
+	if size > maxSize && isWorkbook(head) {
+		return nil, exchange.Errorf("the workbook is larger than %d MiB: save it as CSV", maxSize>>20)
 	}
 	return head, nil
 }

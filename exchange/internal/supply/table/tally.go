@@ -184,15 +184,15 @@ func (t *Tally) Completeness() Completeness {
 	confirmed := t.counted == t.rows.all
 	for _, f := range t.figures {
 		confirmed = confirmed || f.kind != amountFigure && f.value == t.rows.all
-		t.judge(f, &c)
+		t.evaluate(f, &c)
 	}
 	c.Round = isRound(c.Rows) && !confirmed
 	c.Counted = confirmed && c.Rows > 0
 	return c
 }
 
-// judge records a figure that all rows together do not explain.
-func (t *Tally) judge(f figure, c *Completeness) {
+// evaluate records a figure that all rows together do not explain.
+func (t *Tally) evaluate(f figure, c *Completeness) {
 	if f.column >= 0 && t.columns[f.column].isAmount() {
 		column := &t.columns[f.column]
 		if f.exceeds(&column.runningSum, column.tolerance()) && !t.isSomeSum(f) && c.TotalLine == 0 {

@@ -29,7 +29,7 @@ func Check(r io.Reader, spec exchange.TableSpec, m exchange.Manifest, p exchange
 		return readError(err)
 	}
 	named := func(name string, f exchange.Field) bool { return name == string(f) }
-	if !slices.EqualFunc(header, append(slices.Clone(m.Columns), InvalidColumn), named) {
+	if !slices.EqualFunc(header, append(slices.Clone(m.Columns), invalidColumn), named) {
 		return fmt.Errorf("%w: it has other columns", ErrMismatch)
 	}
 	rows, invalid := 0, 0

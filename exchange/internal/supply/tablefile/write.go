@@ -1,6 +1,6 @@
 // Package tablefile writes and checks the CSV file in which a table is delivered.
 //
-// The file is UTF-8 with a header row. Its columns are the requested fields, followed by InvalidColumn.
+// The file is UTF-8 with a header row. Its columns are the requested fields, followed by invalidColumn.
 package tablefile
 
 import (
@@ -11,9 +11,9 @@ import (
 	"xinqiao/exchange"
 )
 
-// InvalidColumn lists the fields of a row whose value could not be read, separated by spaces. It tells those empty
+// invalidColumn lists the fields of a row whose value could not be read, separated by spaces. It tells those empty
 // cells from the ones that have no value.
-const InvalidColumn = "_invalid"
+const invalidColumn = "_invalid"
 
 // escaped holds the first characters that make a spreadsheet run a cell as a formula, and the escape itself.
 const escaped = "=+-@\t\r'"
@@ -31,7 +31,7 @@ func NewWriter(w io.Writer, columns []exchange.CatalogueField) (*Writer, error) 
 	for _, c := range columns {
 		t.record = append(t.record, string(c.Name))
 	}
-	t.record = append(t.record, InvalidColumn)
+	t.record = append(t.record, invalidColumn)
 	return t, t.csv.Write(t.record)
 }
 

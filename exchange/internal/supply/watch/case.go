@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 )
 
 // CancelAbout ends this department's watches on a subject under a case's number. Run tells their holders.
@@ -14,7 +14,7 @@ func (s *Service) CancelAbout(ctx context.Context, number exchange.Case, who exc
 		if err != nil {
 			return err
 		}
-		q, _ := party.ReadUnverified(w.Request) // empty if the watch has ended meanwhile
+		q, _ := local.ReadUnverified(w.Request) // empty if the watch has ended meanwhile
 		if q.Case.Case.Key() != number.Key() || !q.Subject.Same(who) {
 			continue
 		}

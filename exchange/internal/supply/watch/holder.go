@@ -9,7 +9,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -48,12 +48,12 @@ func (w held) summary() *summary {
 }
 
 func (s *Service) tagOf(item exchange.Item, subject exchange.Subject) (gm.Digest, error) {
-	return s.party.Keys.LocalTag("watch", []byte(string(item)+"\x00"+party.SubjectKey(subject)))
+	return s.member.Keys.LocalTag("watch", []byte(string(item)+"\x00"+local.SubjectKey(subject)))
 }
 
 // admit stores a new watch, or returns its recorded denial.
 func (s *Service) admit(ctx context.Context, from exchange.Dept, m message) ([]byte, error) {
-	q, err := party.ReadUnverified(m.Request)
+	q, err := local.ReadUnverified(m.Request)
 	if err != nil || !q.Watch || q.ID != m.ID || q.Question().CheckWatch() != nil || q.Operator.Signs() ||
 		q.Supervisor != nil && q.Supervisor.Signs() {
 		return nil, malformed(err)
@@ -80,8 +80,8 @@ func (s *Service) admit(ctx context.Context, from exchange.Dept, m message) ([]b
 	if w.Tag, err = s.tagOf(q.Item, q.Subject); err != nil {
 		return nil, err
 	}
-	s.party.Log.Info("watch admitted", "watch", m.ID.String(), "requester", string(from), "item", string(q.Item))
-	defer s.party.Trace(ctx) // so that the node notices a rollback that loses the watch
+	s.member.Log.Info("watch admitted", "watch", m.ID.String(), "requester", string(from), "item", string(q.Item))
+	defer s.member.Trace(ctx) // so that the node notices a rollback that loses the watch
 	return nil, s.putHeld(key, w)
 }
 
@@ -121,7 +121,7 @@ func (s *Service) Report(ctx context.Context, system, key string, c exchange.Cha
 	if err != nil {
 		return err
 	}
-	sum := s.party.Engine.Sum(fmt.Appendf(nil, "%s\x00%s\x00%s", system, key, c.Fields))
+	sum := s.member.Engine.Sum(fmt.Appendf(nil, "%s\x00%s\x00%s", system, key, c.Fields))
 	report := ledger.ID(sum[:len(ledger.ID{})])
 	s.mu.Lock()
 	keys := slices.Clone(s.byTag[tag])
@@ -146,11 +146,11 @@ func (s *Service) Report(ctx context.Context, system, key string, c exchange.Cha
 func (s *Service) checkReport(ctx context.Context, c exchange.ChangeReport) error {
 	var item exchange.CatalogueItem
 	known := false
-	if err := s.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		item, known = s.party.Reader.Holdings(v, s.party.Self).Item(c.Item)
-		return s.party.RequireBootstrapped("watch.Report", v)
+	if err := s.member.Ledger.Read(ctx, func(v *ledger.View) error {
+		item, known = s.member.Reader.Holdings(v, s.member.Self).Item(c.Item)
+		return s.member.RequireBootstrapped("watch.Report", v)
 	}); err != nil {
-		return party.LedgerError("watch.Report", err)
+		return local.LedgerError("watch.Report", err)
 	}
 	const hint = "see GET /api/v1/catalogue for this department's items and their fields"
 	if !known {
@@ -172,7 +172,7 @@ func (s *Service) sendChange(ctx context.Context, key string) error {
 	if err != nil || w.Reply == nil {
 		return err
 	}
-	s.party.Crash("watch-before-delivery")
+	s.member.Crash("watch-before-delivery")
 	_, err = s.send(ctx, w.Requester, message{ID: w.ID, Reply: w.Reply})
 	if exchange.Is(err, exchange.NotFound) { // the requester no longer has the watch
 		return s.drop(key)
@@ -215,7 +215,7 @@ func (s *Service) record(ctx context.Context, key string) (held, error) {
 
 // changeID names the next access of a watch.
 func (s *Service) changeID(key string, w held) ledger.ID {
-	sum := s.party.Engine.Sum(binary.BigEndian.AppendUint64([]byte(key), w.Covered))
+	sum := s.member.Engine.Sum(binary.BigEndian.AppendUint64([]byte(key), w.Covered))
 	return ledger.ID(sum[:len(ledger.ID{})])
 }
 

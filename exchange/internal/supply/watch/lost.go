@@ -37,8 +37,8 @@ func uncheckedKey(dept exchange.Dept) []byte { return []byte("unchecked watches\
 
 // queueChecks notes that every other member has to check its watches.
 func (s *Service) queueChecks() error {
-	for _, dept := range s.party.Ledger.Members() {
-		if dept == s.party.Self {
+	for _, dept := range s.member.Ledger.Members() {
+		if dept == s.member.Self {
 			continue
 		}
 		if err := s.unchecked.Put(uncheckedKey(dept), ledger.NewID()); err != nil {
@@ -52,7 +52,7 @@ func (s *Service) queueChecks() error {
 func (s *Service) requestChecks(ctx context.Context) error {
 	var asking sync.WaitGroup
 	defer asking.Wait()
-	for _, dept := range s.party.Ledger.Members() {
+	for _, dept := range s.member.Ledger.Members() {
 		round, due, err := s.unchecked.Get(uncheckedKey(dept))
 		if err != nil {
 			return err
@@ -62,7 +62,7 @@ func (s *Service) requestChecks(ctx context.Context) error {
 		}
 		asking.Go(func() {
 			if err := s.requestCheck(ctx, dept, round); err != nil {
-				s.party.Log.Debug("a member has not checked its watches yet", "member", string(dept), "err", err)
+				s.member.Log.Debug("a member has not checked its watches yet", "member", string(dept), "err", err)
 			}
 		})
 	}
@@ -123,19 +123,19 @@ func (s *Service) announceGap(key, round string) error {
 	if err != nil || !known || w.Ended != 0 {
 		return err
 	}
-	w.Gap = s.party.Clock().UnixMilli()
+	w.Gap = s.member.Clock().UnixMilli()
 	events := w.event(exchange.EventWatchGap)
 	events[0].Key = round
 	return s.putOwn(w, events)
 }
 
 func (s *Service) systemTag(system string) int64 {
-	sum := s.party.Engine.Sum([]byte(system))
+	sum := s.member.Engine.Sum([]byte(system))
 	return int64(binary.BigEndian.Uint64(sum[:]))
 }
 
 func (s *Service) markCreated(ctx context.Context, w own) error {
-	return s.party.Mark(ctx, lifecycle.Mark{Topic: createdTopic, ID: w.ID, Value: s.systemTag(w.System)})
+	return s.member.Mark(ctx, lifecycle.Mark{Topic: createdTopic, ID: w.ID, Value: s.systemTag(w.System)})
 }
 
 // announceLost tells a system that its watch has ended, if this node has lost it.
@@ -145,7 +145,7 @@ func (s *Service) announceLost(mark lifecycle.Mark) error {
 	}
 	for _, system := range s.cfg.Systems() {
 		if s.systemTag(system) == mark.Value {
-			return s.party.Journal.Commit([]event.Draft{{Type: exchange.EventWatchEnded, Ref: mark.ID.String(),
+			return s.member.Journal.Commit([]event.Draft{{Type: exchange.EventWatchEnded, Ref: mark.ID.String(),
 				Audience: event.Asker(system), Key: string(exchange.WatchLost)}})
 		}
 	}

@@ -8,9 +8,9 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/event"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -46,14 +46,14 @@ func ownKey(id ledger.ID) string { return ownPrefix + string(id[:]) }
 
 // answerBy is when the holder would refuse the request as too old.
 func (w own) answerBy() time.Time {
-	return party.FromMillis(w.Created).Add(party.RequestLife - grounds.ClockSkew)
+	return local.FromMillis(w.Created).Add(local.RequestLife - decision.ClockSkew)
 }
 
 func (w own) summary() *summary {
 	s := &summary{peer: w.Holder, owner: "system " + w.System, system: w.System, basis: w.Basis, unsent: w.Unsent,
 		unchecked: w.Unchecked, number: w.Case}
 	if s.ended = w.Ended != 0; s.ended {
-		s.deadline = party.FromMillis(w.Ended).Add(event.Retention)
+		s.deadline = local.FromMillis(w.Ended).Add(event.Retention)
 	} else if w.State == exchange.WatchPending {
 		s.deadline = w.answerBy()
 		s.pending = true
@@ -74,7 +74,7 @@ func (s *Service) putOwn(w own, events []event.Draft, with ...records.Change) er
 	key := ownKey(w.ID)
 	stored, err := s.own.Set([]byte(key), w)
 	if err == nil {
-		err = s.party.Journal.Commit(events, append(with, stored)...)
+		err = s.member.Journal.Commit(events, append(with, stored)...)
 	}
 	if err == nil {
 		s.setSummary(key, w.summary())
@@ -89,7 +89,7 @@ func (s *Service) Create(ctx context.Context, system, key string, q exchange.Que
 	if err := q.CheckWatch(); err != nil {
 		return none, err
 	}
-	tag, err := s.party.Keys.LocalTag("watch id", []byte(system+"\x00"+key))
+	tag, err := s.member.Keys.LocalTag("watch id", []byte(system+"\x00"+key))
 	if err != nil {
 		return none, err
 	}
@@ -121,12 +121,12 @@ func denial(reasons []exchange.Reason) error {
 }
 
 func (s *Service) loadOrSign(ctx context.Context, id ledger.ID, system string, q exchange.Question) (own, error) {
-	question, err := s.party.Keys.LocalTag("question", canon.MustMarshal(q))
+	question, err := s.member.Keys.LocalTag("question", canon.MustMarshal(q))
 	if err != nil {
 		return own{}, err
 	}
 	w, known, err := s.own.Get([]byte(ownKey(id)))
-	if err == nil && known && w.System == "" { // see cancelAgain
+	if err == nil && known && w.System == "" { // see repeatCancellation
 		err = &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeConflict, Op: "watch.Create",
 			Msg: "the watch with this idempotency key was cancelled", Hint: "use a new key for a new watch"}
 	}
@@ -138,24 +138,24 @@ func (s *Service) loadOrSign(ctx context.Context, id ledger.ID, system string, q
 		return w, err
 	}
 	w = own{ID: id, System: system, Question: question, Holder: q.Holder, Item: q.Item, Fields: fieldsOf(q.Views),
-		State: exchange.WatchPending, Created: s.party.Clock().UnixMilli(), Case: q.Case}
+		State: exchange.WatchPending, Created: s.member.Clock().UnixMilli(), Case: q.Case}
 	if err := s.checkRoom(w.summary().owner); err != nil {
 		return w, err
 	}
 	if w.Request, err = s.cfg.Exchange.Sign(ctx, id, q); err != nil {
 		return w, err
 	}
-	signed, err := party.ReadUnverified(w.Request)
+	signed, err := local.ReadUnverified(w.Request)
 	if err != nil {
 		return w, err
 	}
-	w.Digest, w.Basis = grounds.Digest(s.party.Engine, w.Request), basisOf(signed)
+	w.Digest, w.Basis = decision.Digest(s.member.Engine, w.Request), basisOf(signed)
 	return w, s.putOwn(w, nil)
 }
 
 // submit sends a pending watch to its holder and stores the outcome.
 func (s *Service) submit(ctx context.Context, w *own) error {
-	if now := s.party.Clock(); now.After(w.answerBy()) {
+	if now := s.member.Clock(); now.After(w.answerBy()) {
 		w.end(exchange.WatchExpired, now)
 		return s.putOwn(*w, w.event(exchange.EventWatchEnded))
 	}
@@ -178,7 +178,7 @@ func (s *Service) submit(ctx context.Context, w *own) error {
 		return &exchange.Error{Kind: exchange.Forged, Code: exchange.CodeBinding, Op: "watch.Create",
 			Msg: "the holder answered a new watch with an access"}
 	}
-	w.end(exchange.WatchDenied, s.party.Clock())
+	w.end(exchange.WatchDenied, s.member.Clock())
 	w.Reasons = got.Reasons
 	if err := s.putOwn(*w, nil, got.Changes...); err != nil {
 		return err
@@ -283,12 +283,12 @@ func (s *Service) List(ctx context.Context, system string, p exchange.Page) ([]e
 
 func (s *Service) describe(ctx context.Context, w own) (out exchange.Watch, err error) {
 	out = exchange.Watch{ID: w.ID.String(), State: w.State, Holder: w.Holder, Item: w.Item, Fields: w.Fields,
-		Authority: w.Basis.Authority, Created: party.FromMillis(w.Created), Changes: w.Changes, Reasons: w.Reasons}
+		Authority: w.Basis.Authority, Created: local.FromMillis(w.Created), Changes: w.Changes, Reasons: w.Reasons}
 	if w.Changes > 0 {
-		out.LastChange, out.LastEntry = party.FromMillis(w.Changed), w.Entry
+		out.LastChange, out.LastEntry = local.FromMillis(w.Changed), w.Entry
 	}
 	if w.Gap != 0 {
-		out.LastGap = party.FromMillis(w.Gap)
+		out.LastGap = local.FromMillis(w.Gap)
 	}
 	if w.State == exchange.WatchActive {
 		if out.Reasons, err = s.cfg.Exchange.Obstacles(ctx, w.Request); len(out.Reasons) > 0 {
@@ -320,7 +320,7 @@ func (s *Service) end(key string, state exchange.WatchState) error {
 	if err != nil || !known || w.Ended != 0 {
 		return err
 	}
-	w.end(state, s.party.Clock())
+	w.end(state, s.member.Clock())
 	return s.putOwn(w, w.event(exchange.EventWatchEnded))
 }
 

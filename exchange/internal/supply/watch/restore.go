@@ -16,26 +16,27 @@ const cancelTopic = "unwatch"
 
 // markCancelled only logs a failure, because a cancellation needs no quorum.
 func (s *Service) markCancelled(ctx context.Context, id ledger.ID) {
-	if err := s.party.Mark(ctx, lifecycle.Mark{Topic: cancelTopic, ID: id}); err != nil {
-		s.party.Log.Warn("failed to mark a cancelled watch on the ledger", "watch", id.String(), "err", err)
-		s.party.Trace(ctx)
+	if err := s.member.Mark(ctx, lifecycle.Mark{Topic: cancelTopic, ID: id}); err != nil {
+		s.member.Log.Warn("failed to mark a cancelled watch on the ledger", "watch", id.String(), "err", err)
+		s.member.Trace(ctx)
 	}
 }
 
 func (s *Service) reconcile(_ context.Context, restore lifecycle.Restore) ([]string, error) {
-	return nil, errors.Join(restore.Replay(cancelTopic, s.cancelAgain), restore.Replay(createdTopic, s.announceLost),
+	return nil, errors.Join(restore.Replay(cancelTopic, s.repeatCancellation), restore.Replay(createdTopic,
+		s.announceLost),
 		s.MarkRestored(), s.queueChecks())
 }
 
-// cancelAgain ends a restored watch. For a lost one it stores a record without a system, which refuses a retry.
-func (s *Service) cancelAgain(mark lifecycle.Mark) error {
+// repeatCancellation ends a restored watch. For a lost one it stores a record without a system, which refuses a retry.
+func (s *Service) repeatCancellation(mark lifecycle.Mark) error {
 	key := ownKey(mark.ID)
 	if _, known, err := s.own.Get([]byte(key)); err != nil {
 		return err
 	} else if known {
 		return s.end(key, exchange.WatchCancelled)
 	}
-	return s.putOwn(own{ID: mark.ID, State: exchange.WatchCancelled, Ended: s.party.Clock().UnixMilli()}, nil)
+	return s.putOwn(own{ID: mark.ID, State: exchange.WatchCancelled, Ended: s.member.Clock().UnixMilli()}, nil)
 }
 
 // MarkRestored has Run check every watch with its other party before it reports another change.

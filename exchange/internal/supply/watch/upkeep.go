@@ -10,9 +10,9 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/agreed"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/jobs"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -21,7 +21,7 @@ import (
 const sweepEvery = 30 * time.Second
 
 // Entry notes a verified ledger entry. It does not block.
-func (s *Service) Entry(t ledger.Told) {
+func (s *Service) Entry(t ledger.VerifiedLeaf) {
 	if f := t.Entry.Fact; f != nil && f.Action == ledger.Withdraw {
 		s.sweepDue.Store(true)
 	}
@@ -32,7 +32,7 @@ func (s *Service) Run(ctx context.Context) {
 	var senders sync.WaitGroup
 	defer senders.Wait()
 	senders.Go(func() {
-		jobs.Every(ctx, s.party.Log, checkAllEvery, "failed to have watches checked after a restore", s.requestChecks)
+		jobs.Every(ctx, s.member.Log, checkAllEvery, "failed to have watches checked after a restore", s.requestChecks)
 	})
 	tick := jobs.Tick(time.Second)
 	for {
@@ -49,7 +49,7 @@ func (s *Service) Run(ctx context.Context) {
 		}
 		if agreed.Clock(ctx) && s.sweepDue.Swap(false) {
 			if err := s.sweep(ctx); err != nil && ctx.Err() == nil {
-				s.party.Log.Warn("failed to end watches", "err", err)
+				s.member.Log.Warn("failed to end watches", "err", err)
 			}
 		}
 	}
@@ -58,7 +58,7 @@ func (s *Service) Run(ctx context.Context) {
 // takeDue returns the records with waiting messages by department, and marks those departments as busy. Each has its
 // own sender, so that one that is down delays no other.
 func (s *Service) takeDue() map[exchange.Dept][]string {
-	now, due := s.party.Clock(), map[exchange.Dept][]string{}
+	now, due := s.member.Clock(), map[exchange.Dept][]string{}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for key := range s.pending {
@@ -95,14 +95,14 @@ func (s *Service) sendAll(ctx context.Context, peer exchange.Dept, keys []string
 		}
 		s.retryLater(key)
 		switch {
-		case ctx.Err() != nil, party.IsTransient(err):
+		case ctx.Err() != nil, local.IsTransient(err):
 			reachable = false
 			return
 		case exchange.Is(err, exchange.Denied):
-			s.party.Log.Info("a watch's change is withheld", "requester", string(peer),
+			s.member.Log.Info("a watch's change is withheld", "requester", string(peer),
 				"code", string(exchange.AsError(err).Code))
 		default:
-			s.party.Log.Warn("failed to send a watch message; it will be retried", "to", string(peer), "err", err)
+			s.member.Log.Warn("failed to send a watch message; it will be retried", "to", string(peer), "err", err)
 		}
 	}
 }
@@ -119,21 +119,21 @@ func (s *Service) sweep(ctx context.Context) error {
 		return nil
 	}
 	over := map[string]exchange.WatchState{}
-	var self grounds.Party
-	if err := s.party.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+	var self decision.Party
+	if err := s.member.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		for key, w := range all {
 			over[key] = w.basis.state(v)
 		}
-		self, err = grounds.ReadParty(v, s.party.Self)
+		self, err = decision.ReadParty(v, s.member.Self)
 		return err
 	}); err != nil {
 		return err
 	}
-	now, systems, certs := s.party.Clock(), map[string]bool{}, map[gm.Digest]bool{}
+	now, systems, certs := s.member.Clock(), map[string]bool{}, map[gm.Digest]bool{}
 	usable := func(w summary) bool {
 		cert := w.basis.Cert
 		if _, known := certs[cert]; !known {
-			certs[cert] = s.party.AcceptsCert(self, cert, now)
+			certs[cert] = s.member.AcceptsCert(self, cert, now)
 		}
 		if _, known := systems[w.system]; !known {
 			systems[w.system] = s.cfg.MayAsk(w.system)

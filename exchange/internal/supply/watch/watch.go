@@ -17,9 +17,9 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/jobs"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -69,7 +69,7 @@ type message struct {
 
 // Config is what a Service needs.
 type Config struct {
-	Party    *party.Party
+	Member   *local.Member
 	DB       *records.DB
 	Exchange Exchange
 	Peer     Peer
@@ -85,11 +85,11 @@ const maxWatches = 100_000
 
 // A Service is safe for concurrent use.
 type Service struct {
-	cfg   Config
-	party *party.Party
-	own   records.Table[own]
-	held  records.Table[held]
-	wake  chan struct{}
+	cfg    Config
+	member *local.Member
+	own    records.Table[own]
+	held   records.Table[held]
+	wake   chan struct{}
 
 	unchecked records.Table[ledger.ID] // by member: the round of checks that it owes since this node's restore
 
@@ -127,7 +127,7 @@ type basis struct {
 	Cert      gm.Digest `cbor:"3,keyasint"` // the requester's
 }
 
-func basisOf(q grounds.Request) basis { return basis{q.Authority.Key, q.Case.Key, q.RequesterCert} }
+func basisOf(q decision.Request) basis { return basis{q.Authority.Key, q.Case.Key, q.RequesterCert} }
 
 // The keys of own and of held watches share a record kind, and differ in their first byte.
 const (
@@ -140,7 +140,7 @@ func idOf(key string) ledger.ID { return ledger.ID([]byte(key[len(ownPrefix):]))
 // Open declares the tables and loads their index.
 func Open(cfg Config) (*Service, error) {
 	s := &Service{
-		cfg: cfg, party: cfg.Party, wake: make(chan struct{}, 1),
+		cfg: cfg, member: cfg.Member, wake: make(chan struct{}, 1),
 		own:       records.NewTable[own](cfg.DB, "standing", records.UntilExpired, records.Kept),
 		held:      records.NewTable[held](cfg.DB, "standing", records.UntilDone, records.Kept),
 		unchecked: records.NewTable[ledger.ID](cfg.DB, "restore", records.UntilDone, records.Kept),
@@ -230,7 +230,7 @@ func (s *Service) Watch(ctx context.Context, from exchange.Dept, raw []byte) ([]
 		return nil, s.receive(ctx, from, m)
 	}
 	if s.serveCheck(from, message{ID: m.ID, Check: heldPrefix}) == nil { // an unknown watch must cost no entry
-		defer s.party.Trace(ctx)
+		defer s.member.Trace(ctx)
 	}
 	return nil, s.close(ctx, heldKey(from, m.ID))
 }
@@ -250,6 +250,6 @@ func (s *Service) retryLater(key string) {
 	defer s.mu.Unlock()
 	if w := s.index[key]; w != nil {
 		w.pause = jobs.Backoff(w.pause, time.Second, 10*time.Minute)
-		w.notBefore = s.party.Clock().Add(w.pause)
+		w.notBefore = s.member.Clock().Add(w.pause)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/casework/casefile"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -79,7 +79,7 @@ func (d disk) Update(changes []records.Change) error {
 }
 
 // Local returns a party with keys and without a ledger, and an empty database.
-func Local(t *testing.T) (*party.Party, *records.DB) {
+func Local(t *testing.T) (*local.Member, *records.DB) {
 	t.Helper()
 	file, err := store.Open(filepath.Join(t.TempDir(), "ledger.db"), store.Options{})
 	keys, keyErr := keyring.Generate(gm.Emmansun())
@@ -87,6 +87,6 @@ func Local(t *testing.T) (*party.Party, *records.DB) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { file.Close() })
-	p := &party.Party{Config: party.Config{Keys: keys, Clock: time.Now, Engine: gm.Emmansun()}}
+	p := &local.Member{Config: local.Config{Keys: keys, Clock: time.Now, Engine: gm.Emmansun()}}
 	return p, records.NewDB(disk{file}, keys)
 }

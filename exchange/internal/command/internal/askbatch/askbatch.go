@@ -134,7 +134,7 @@ func askOne(ctx context.Context, c *client.Client, progress *cli.RetryProgress, 
 	if q.duty != nil {
 		var record []byte
 		if record, _, err = send("/api/v1/duties", q.duty); err == nil {
-			body, err = restingOn(q.Body, record)
+			body, err = withLegalBasis(q.Body, record)
 		}
 	}
 	a := Result{Question: n, Outcome: "denied"}

@@ -174,8 +174,8 @@ func DutyOf(body json.RawMessage, said map[string]any) (json.RawMessage, error) 
 	return json.Marshal(duty)
 }
 
-// restingOn returns a question with the id of an authority record, as the API returned that.
-func restingOn(body, record []byte) ([]byte, error) {
+// withLegalBasis returns a question with the id of an authority record, as the API returned that.
+func withLegalBasis(body, record []byte) ([]byte, error) {
 	var q map[string]json.RawMessage
 	id, err := cli.JSONField(record, "id")
 	if err == nil {

@@ -88,7 +88,7 @@ func (e APICommand) Command() *cobra.Command {
 		if e.Finish != nil {
 			ctx, cancel := context.WithTimeout(cmd.Context(), max(ResponseTimeout, e.FinishWithin))
 			defer cancel()
-			if err := e.Finish(ctx, NoticeClient(cmd, c), form); err != nil {
+			if err := e.Finish(ctx, noticeClient(cmd, c), form); err != nil {
 				return e.explain(cmd, err)
 			}
 		}

@@ -127,8 +127,8 @@ func Client(cmd *cobra.Command) (*client.Client, error) {
 // NoticePath is the API call whose language is that of a citizen's notice.
 const NoticePath = "/api/v1/authorities/notice"
 
-// NoticeClient returns c for calls that fetch a citizen's notice or a text to sign.
-func NoticeClient(cmd *cobra.Command, c *client.Client) *client.Client {
+// noticeClient returns c for calls that fetch a citizen's notice or a text to sign.
+func noticeClient(cmd *cobra.Command, c *client.Client) *client.Client {
 	return c.In(string(LocaleOf(cmd).Notice()))
 }
 

@@ -72,7 +72,7 @@ func Send(cmd *cobra.Command, c *client.Client, method, path, key string, body [
 	ctx, cancel := context.WithTimeout(cmd.Context(), RetryTimeout)
 	defer cancel()
 	if strings.HasPrefix(path, NoticePath) {
-		c = NoticeClient(cmd, c)
+		c = noticeClient(cmd, c)
 	}
 	progress := NewRetryProgress(cmd)
 	defer progress.Stop()

@@ -12,7 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/lang"
 	"xinqiao/policy"
 	law "xinqiao/policy/profile"
@@ -121,7 +121,7 @@ func LedgerEntry(cmd *cobra.Command, w io.Writer, r exchange.LedgerRow, p exchan
 			line("authority", r.Authority)
 		}
 		for _, who := range r.Signed {
-			if !grounds.SignatureRejected(r, who) {
+			if !decision.SignatureRejected(r, who) {
 				line("signed by", who)
 			}
 		}

@@ -27,7 +27,7 @@ func markLeavers(r *table.Reader, c Columns, at [cellsPerRow]int, all []row) (ro
 	judge := func() (rows []row) {
 		for _, row := range all {
 			if !t.TakeHeading(row.all) {
-				row.left = row.err == nil && t.Judge(row.all, row.mark, row.line) == reading.Ended
+				row.left = row.err == nil && t.Evaluate(row.all, row.mark, row.line) == reading.Ended
 				rows = append(rows, row)
 			}
 		}
@@ -94,7 +94,7 @@ func answerAsStatus(a *reading.Answers, title string, cells []string, today stri
 	deadline := reading.NewDeadline(title, normalize.Format{})
 	for _, cell := range cells {
 		isWord := reading.IsUsualWord(title, cell) || len(cell) <= len("否") || strings.EqualFold(cell, "false")
-		switch force := rule.Judge(cell, today).Force; {
+		switch force := rule.Evaluate(cell, today).Force; {
 		case force == reading.Ended, slices.Contains(a.Ordinary, cell):
 		case force == reading.InForce:
 			a.Counts = append(a.Counts, cell)

@@ -22,14 +22,14 @@ import (
 
 // OwnKeys returns the keys by which the authority recognises its earlier entries: those in its keyring, and retired
 // ones that the root beside the keyring has certified.
-func OwnKeys(cmd *cobra.Command, keys *keyring.Keyring, s governance.Standing) []gm.PublicKey {
+func OwnKeys(cmd *cobra.Command, keys *keyring.Keyring, s governance.Snapshot) []gm.PublicKey {
 	root, _ := fileio.ReadCertificate(filepath.Join(filepath.Dir(cli.Flag(cmd, "keyring")),
 		ca.RootFile)) // it is optional
 	return append(keys.SignKeys(), governance.AuthorityKeys(root, s.Signed, cli.Now(cmd))...)
 }
 
 // SignOrder signs changes with the key of the authority's certificate in force.
-func SignOrder(s governance.Standing, keys *keyring.Keyring, now time.Time,
+func SignOrder(s governance.Snapshot, keys *keyring.Keyring, now time.Time,
 	changes ...ledger.FactChange) ([]byte, error) {
 	ordinary := func(c ledger.FactChange) bool { return !ledger.Entry{Author: exchange.Authority, Fact: &c}.IsRenewal() }
 	switch current, known := s.Authority(); {
@@ -65,7 +65,7 @@ func OptionalChangeFlags(cmd *cobra.Command) {
 }
 
 // SignChange writes the order and says what is next.
-func SignChange(cmd *cobra.Command, s governance.Standing, changes ...ledger.FactChange) error {
+func SignChange(cmd *cobra.Command, s governance.Snapshot, changes ...ledger.FactChange) error {
 	out := cli.Flag(cmd, "out")
 	order, err := SignedChange(cmd, s, changes...)
 	if err == nil {
@@ -108,7 +108,7 @@ func OpenAuthority(cmd *cobra.Command) (*keyring.Keyring, []byte, error) {
 }
 
 // SignedChange returns the order.
-func SignedChange(cmd *cobra.Command, s governance.Standing, changes ...ledger.FactChange) ([]byte, error) {
+func SignedChange(cmd *cobra.Command, s governance.Snapshot, changes ...ledger.FactChange) ([]byte, error) {
 	authority, _, err := OpenAuthority(cmd)
 	if err != nil {
 		return nil, err

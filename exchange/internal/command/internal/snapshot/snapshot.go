@@ -21,13 +21,13 @@ import (
 )
 
 // Fetch returns the node's governance snapshot as the node encoded it.
-func Fetch(ctx context.Context, cfg host.Config, part admin.StandingQuery) ([]byte, error) {
-	return cli.CallNode(ctx, cfg, admin.Standing().Raw(), part)
+func Fetch(ctx context.Context, cfg host.Config, part admin.SnapshotQuery) ([]byte, error) {
+	return cli.CallNode(ctx, cfg, admin.Snapshot().Raw(), part)
 }
 
 // Catalogue returns a snapshot with the catalogue, from --standing or the node.
-func Catalogue(cmd *cobra.Command) (governance.Standing, error) {
-	s, err := Part(cmd, admin.StandingQuery{Catalogue: true})
+func Catalogue(cmd *cobra.Command) (governance.Snapshot, error) {
+	s, err := Part(cmd, admin.SnapshotQuery{Catalogue: true})
 	switch {
 	case err != nil:
 	case s.Catalogue == nil:
@@ -39,8 +39,8 @@ func Catalogue(cmd *cobra.Command) (governance.Standing, error) {
 	return s, err
 }
 
-// Department returns the standing and one department's part of it.
-func Department(cmd *cobra.Command, name string) (governance.Standing, governance.StandingMember, error) {
+// Department returns the snapshot and one department's part of it.
+func Department(cmd *cobra.Command, name string) (governance.Snapshot, governance.SnapshotMember, error) {
 	s, err := Read(cmd)
 	dept := exchange.Dept(name)
 	if err == nil && (!dept.Valid() || dept == exchange.Authority) {
@@ -50,7 +50,7 @@ func Department(cmd *cobra.Command, name string) (governance.Standing, governanc
 }
 
 // Permits reads the rules in dir, or the configured ones if dir is empty, and lists what they permit today.
-func Permits(cfg host.Config, dir string, s governance.Standing) (book governance.RuleBook, can []rule.Access,
+func Permits(cfg host.Config, dir string, s governance.Snapshot) (book governance.RuleBook, can []rule.Access,
 	err error) {
 	if book, err = host.ReadRuleBook(cfg, dir, s); err != nil {
 		return book, nil, err
@@ -60,7 +60,7 @@ func Permits(cfg host.Config, dir string, s governance.Standing) (book governanc
 }
 
 // LoadWithRules returns the configuration and the newest that is known here of the ledger.
-func LoadWithRules(cmd *cobra.Command) (cfg host.Config, s governance.Standing, err error) {
+func LoadWithRules(cmd *cobra.Command) (cfg host.Config, s governance.Snapshot, err error) {
 	if cfg, err = cli.LoadConfig(cmd); err == nil {
 		s, err = Rules(cmd, cfg)
 	}
@@ -68,16 +68,16 @@ func LoadWithRules(cmd *cobra.Command) (cfg host.Config, s governance.Standing, 
 }
 
 // Rules returns a verified snapshot with the rules: from --standing, the running node, or else its first files.
-func Rules(cmd *cobra.Command, cfg host.Config) (s governance.Standing, err error) {
+func Rules(cmd *cobra.Command, cfg host.Config) (s governance.Snapshot, err error) {
 	if Offline(cmd) {
 		s, err = Read(cmd)
-	} else if b, asked := Fetch(cmd.Context(), cfg, admin.StandingQuery{Rules: true, Uses: true}); asked == nil {
-		s, err = governance.ReadStanding(b)
+	} else if b, asked := Fetch(cmd.Context(), cfg, admin.SnapshotQuery{Rules: true, Uses: true}); asked == nil {
+		s, err = governance.ReadSnapshot(b)
 	} else {
 		if _, err := os.Stat(host.LedgerFile(cfg)); err == nil { // it has run before
 			cli.Notef(cmd, "The node does not respond, so this uses the first baseline. Start it, or add --standing.\n")
 		}
-		s, err = initialStanding(cfg)
+		s, err = initialSnapshot(cfg)
 	}
 	if err == nil {
 		err = s.Vouched(cfg.Genesis, cfg.Department, cli.Now(cmd))
@@ -86,10 +86,10 @@ func Rules(cmd *cobra.Command, cfg host.Config) (s governance.Standing, err erro
 		"the node reports unproven administrators, or genesis.json belongs to another ledger"))
 }
 
-// initialStanding returns what a stopped node knows without its ledger: the genesis file and, if it joined later, the
+// initialSnapshot returns what a stopped node knows without its ledger: the genesis file and, if it joined later, the
 // members in its reply.
-func initialStanding(cfg host.Config) (governance.Standing, error) {
-	s, err := governance.FoundingStanding(cfg.Genesis)
+func initialSnapshot(cfg host.Config) (governance.Snapshot, error) {
+	s, err := governance.GenesisSnapshot(cfg.Genesis)
 	if err != nil || s.Member(cfg.Department).Active {
 		return s, err
 	}
@@ -113,28 +113,28 @@ func Flags(cmd *cobra.Command) {
 func Offline(cmd *cobra.Command) bool { return cli.Flag(cmd, "standing") != "" }
 
 // Read reads the file that --standing names.
-func Read(cmd *cobra.Command) (governance.Standing, error) {
+func Read(cmd *cobra.Command) (governance.Snapshot, error) {
 	return decodeSnapshot(fileio.ReadTextFile(cli.Flag(cmd, "standing")))
 }
 
-func decodeSnapshot(content []byte, err error) (governance.Standing, error) {
+func decodeSnapshot(content []byte, err error) (governance.Snapshot, error) {
 	if err != nil {
-		return governance.Standing{}, err
+		return governance.Snapshot{}, err
 	}
-	return governance.ReadStanding(content)
+	return governance.ReadSnapshot(content)
 }
 
 // Part reads the file, or asks the node for a part of its snapshot.
-func Part(cmd *cobra.Command, part admin.StandingQuery) (governance.Standing, error) {
+func Part(cmd *cobra.Command, part admin.SnapshotQuery) (governance.Snapshot, error) {
 	if Offline(cmd) || cmd.Flag("config") == nil {
 		return Read(cmd)
 	}
-	return decodeSnapshot(cli.Call(cmd, admin.Standing().Raw(), part))
+	return decodeSnapshot(cli.Call(cmd, admin.Snapshot().Raw(), part))
 }
 
 // Shares returns a snapshot with share requests, emergencies and corrections, from --standing or the node.
-func Shares(cmd *cobra.Command) (governance.Standing, error) {
-	s, err := Part(cmd, admin.StandingQuery{Shares: true})
+func Shares(cmd *cobra.Command) (governance.Snapshot, error) {
+	s, err := Part(cmd, admin.SnapshotQuery{Shares: true})
 	if err == nil && s.Shares == nil {
 		err = cli.Hint(errors.New("the snapshot contains no share requests"),
 			"create it with xinqiao share standing --config node.yaml")

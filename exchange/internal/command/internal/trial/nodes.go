@@ -189,7 +189,7 @@ func (t Trial) Sync(ctx context.Context, more ...exchange.Dept) error {
 			return fmt.Errorf("the node of %s is stopped; run xinqiao trial start", dept)
 		}
 		err = poll(ctx, readyWithin, func(ctx context.Context) error {
-			s, err := admin.Standing().Call(ctx, client, admin.StandingQuery{})
+			s, err := admin.Snapshot().Call(ctx, client, admin.SnapshotQuery{})
 			if err == nil && s.Node.Size < target {
 				err = fmt.Errorf("it has verified %d of %d entries", s.Node.Size, target)
 			}

@@ -99,28 +99,28 @@ func openKeys(b *testing.B, dir ...string) *keyring.Keyring {
 // The others publish their own when they start.
 func fillCity(b *testing.B, n *network) {
 	data := newCityData(n)
-	var standing governance.Standing
+	var snapshot governance.Snapshot
 	check(b, n.run(b.Context(), func() (err error) {
-		standing, err = n.nodes[0].Components().Publisher.RuleStanding(b.Context())
+		snapshot, err = n.nodes[0].Components().Publisher.RuleSnapshot(b.Context())
 		check(b, err)
-		files, err := rule.DecodeBundle(standing.Rules.Baseline)
+		files, err := rule.DecodeBundle(snapshot.Rules.Baseline)
 		check(b, err)
-		change, err := standing.NewBaseline(data.baseline(files[rule.BaselineFile]))
+		change, err := snapshot.NewBaseline(data.baseline(files[rule.BaselineFile]))
 		check(b, err)
-		order, err := standing.Order(gm.Emmansun(), openKeys(b, n.Dir, "authority"), n.now(), change)
+		order, err := snapshot.Order(gm.Emmansun(), openKeys(b, n.Dir, "authority"), n.now(), change)
 		check(b, err)
 		_, err = n.nodes[0].Components().Cluster.Submit(b.Context(), order)
 		return cmp.Or(err, n.exchanges(b.Context(), 999, 1000))
 	}))
-	standing.Rules.Bundles = nil // each department's next version follows its signed file
+	snapshot.Rules.Bundles = nil // each department's next version follows its signed file
 	w := &writer{}
 	defer func() { check(b, w.close()) }()
 	check(b, w.open(n, n.depts))
 	check(b, w.witness(b.Context(), n.now(), n.now().Add(startTimeout)))
 	for _, site := range n.Sites {
 		items := data.writeFiles(b, site)
-		check(b, cmp.Or(site.SignRules(standing, n.now()), site.SignRoster(nil, standing, n.now()),
-			site.SignMatters(standing, n.now())))
+		check(b, cmp.Or(site.SignRules(snapshot, n.now()), site.SignRoster(nil, snapshot, n.now()),
+			site.SignMatters(snapshot, n.now())))
 		if !slices.Contains(n.depts, site.Dept) {
 			publishFiles(b, w, site, items)
 		}
@@ -351,14 +351,14 @@ func (n *network) changeOperators(b *testing.B) (spans [][2]uint64) {
 			newcomer.Role = role
 			operators = append(operators, newcomer)
 		}
-		standing, err := admin.Standing().Call(b.Context(), socket, admin.StandingQuery{Rules: true})
+		snapshot, err := admin.Snapshot().Call(b.Context(), socket, admin.SnapshotQuery{Rules: true})
 		check(b, err)
-		check(b, site.SignRoster(operators, standing, n.now()))
+		check(b, site.SignRoster(operators, snapshot, n.now()))
 		_, err = admin.PublishRoster().Call(b.Context(), socket, admin.None{})
 		check(b, err)
-		after, err := admin.Standing().Call(b.Context(), socket, admin.StandingQuery{})
+		after, err := admin.Snapshot().Call(b.Context(), socket, admin.SnapshotQuery{})
 		check(b, err)
-		spans = append(spans, [2]uint64{standing.Node.Size, after.Node.Size})
+		spans = append(spans, [2]uint64{snapshot.Node.Size, after.Node.Size})
 	}
 	return spans
 }

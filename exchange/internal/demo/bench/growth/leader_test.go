@@ -150,19 +150,19 @@ func (r *leaderRun) ledgerFile(dept exchange.Dept) string {
 // assignRoles names the witnesses and moves the votes to cityVoters, by an order of the sharing authority.
 func (r *leaderRun) assignRoles(b *testing.B) {
 	socket := admin.NewClient(r.dataDir(holder))
-	standing, err := admin.Standing().Call(b.Context(), socket, admin.StandingQuery{})
+	snapshot, err := admin.Snapshot().Call(b.Context(), socket, admin.SnapshotQuery{})
 	check(b, err)
-	witnesses, err := standing.NameWitnesses(r.depts[:cityWitnesses])
+	witnesses, err := snapshot.NameWitnesses(r.depts[:cityWitnesses])
 	check(b, err)
 	changes := []ledger.FactChange{witnesses}
-	for _, m := range standing.Members {
+	for _, m := range snapshot.Members {
 		next := m.Member
 		next.Voter = slices.Contains(cityVoters(), m.Department)
 		if next.Voter != m.Voter {
 			changes = append(changes, m.Become(next))
 		}
 	}
-	order, err := standing.Order(gm.Emmansun(), openKeys(b, r.Dir, "authority"), r.now(), changes...)
+	order, err := snapshot.Order(gm.Emmansun(), openKeys(b, r.Dir, "authority"), r.now(), changes...)
 	check(b, err)
 	results, err := admin.SubmitOrder().Call(b.Context(), socket, order)
 	check(b, err)

@@ -10,8 +10,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/policy/authority"
@@ -25,7 +25,7 @@ type template struct {
 	caseFact, consent, read ledger.Entry
 	index                   uint64 // of read
 	body                    ledger.Body
-	request                 grounds.Request
+	request                 decision.Request
 	signature               gm.Signature // of request; the copies reuse it, because only an audit verifies it
 	record                  authority.Record
 }
@@ -50,7 +50,7 @@ func (t *template) load(s *store.Store, enc gm.Digest) error {
 	if t.read.Access == nil || t.caseFact.Fact == nil || t.consent.Fact == nil {
 		return errors.New("the holder's ledger lacks the real exchange")
 	}
-	sealed, _, err := s.Get(store.KindBody, party.BodyKey(holder, t.read.ID))
+	sealed, _, err := s.Get(store.KindBody, local.BodyKey(holder, t.read.ID))
 	if err != nil {
 		return err
 	}
@@ -61,7 +61,7 @@ func (t *template) load(s *store.Store, enc gm.Digest) error {
 	if t.body, err = ledger.ReadBody(raw); err != nil {
 		return err
 	}
-	signed, err := grounds.ReadSigned(t.body.Request, &t.request)
+	signed, err := decision.ReadSigned(t.body.Request, &t.request)
 	if err != nil {
 		return err
 	}
@@ -102,43 +102,43 @@ func (t *template) copy(i int, at time.Time, first uint64, sealer *envelope.Seal
 	seconds := at.Unix() - t.consent.Time().Unix()
 
 	q := t.request
-	q.Case = grounds.CaseProof{Case: number, Key: ledger.NewID().String(), Salt: party.Nonce()}
+	q.Case = decision.CaseProof{Case: number, Key: ledger.NewID().String(), Salt: local.Nonce()}
 	caseEntry, caseFact := t.caseFact, *t.caseFact.Fact
-	caseFact.Key, caseFact.Commitment = q.Case.Key, grounds.CaseCommitment(t.engine, q.Case.Salt, number, holder)
+	caseFact.Key, caseFact.Commitment = q.Case.Key, decision.CaseCommitment(t.engine, q.Case.Salt, number, holder)
 	caseEntry.Fact = &caseFact
 	g.caseFact = encode(caseEntry, ledger.NewID())
 
 	record := t.record
 	record.ID, record.Subject, record.Case = ledger.NewID(), subject, number
 	record.NotBefore, record.NotAfter = record.NotBefore+seconds, record.NotAfter+seconds
-	opening := authority.Opening{Record: canon.MustMarshal(record), Salt: party.Nonce()}
+	opening := authority.Opening{Record: canon.MustMarshal(record), Salt: local.Nonce()}
 	consentEntry, consent := t.consent, *t.consent.Fact
 	consent.Key, consent.Commitment = ledger.ID(record.ID).String(), opening.Commitment(t.engine)
 	consent.NotBefore, consent.NotAfter = record.NotBefore, record.NotAfter
 	consentEntry.Fact = &consent
 	g.consent = encode(consentEntry, ledger.NewID())
 
-	q.ID, q.Nonce, q.Subject, q.Epoch, q.Seen = ledger.NewID(), party.Nonce(), subject, epoch, first+2
+	q.ID, q.Nonce, q.Subject, q.Epoch, q.Seen = ledger.NewID(), local.Nonce(), subject, epoch, first+2
 	q.Issued, q.Expires = at.UnixMilli(), at.UnixMilli()+q.Expires-q.Issued
-	q.Authority = &grounds.AuthorityProof{Key: consent.Key, Record: opening.Record, Salt: opening.Salt}
-	q.Tag, err = t.requester.Tag(epoch, party.SubjectKey(subject))
+	q.Authority = &decision.AuthorityProof{Key: consent.Key, Record: opening.Record, Salt: opening.Salt}
+	q.Tag, err = t.requester.Tag(epoch, local.SubjectKey(subject))
 	check(err)
 	body := t.body
-	body.Salt, body.Subject, body.Case, body.Authority = party.Nonce(), subject, number, consent.Key
-	body.Request = canon.MustMarshal(grounds.Signed{Body: canon.MustMarshal(q), Sig: t.signature})
+	body.Salt, body.Subject, body.Case, body.Authority = local.Nonce(), subject, number, consent.Key
+	body.Request = canon.MustMarshal(decision.Signed{Body: canon.MustMarshal(q), Sig: t.signature})
 	detail, commitment, err := body.Encode(t.engine)
 	check(err)
 
 	accessEntry, access, id := t.read, *t.read.Access, ledger.NewID()
 	*access.Basis.At(ledger.SlotCase) = ledger.Ref{Key: caseFact.Key, Version: first + 1}
 	*access.Basis.At(ledger.SlotAuthority) = ledger.Ref{Key: consent.Key, Version: first + 2}
-	access.Request, access.Response, access.Body = grounds.Digest(t.engine, body.Request), party.Nonce(), commitment
+	access.Request, access.Response, access.Body = decision.Digest(t.engine, body.Request), local.Nonce(), commitment
 	access.Epoch, access.RequesterTag = epoch, q.Tag
-	access.HolderTag, err = t.holder.Tag(epoch, party.SubjectKey(subject))
+	access.HolderTag, err = t.holder.Tag(epoch, local.SubjectKey(subject))
 	check(err)
 	accessEntry.Access = &access
 	g.access = encode(accessEntry, id)
-	g.detail = store.Record{Kind: store.KindBody, Key: party.BodyKey(holder, id)}
+	g.detail = store.Record{Kind: store.KindBody, Key: local.BodyKey(holder, id)}
 	g.detail.Value, err = sealer.Seal(ledger.BodyContext(id), detail)
 	check(err)
 

@@ -24,18 +24,18 @@ import (
 // drafter collects the files of one run.
 type drafter struct {
 	cfg      host.Config
-	standing governance.Standing
+	snapshot governance.Snapshot
 	files    []fileedit.File
 }
 
 // Draft writes the drafts that are still missing, all or none, and returns their paths. s must have the estates. The
 // share requests go into the directory requests.
-func Draft(cfg host.Config, s governance.Standing, requests string, now time.Time) (paths []string, err error) {
+func Draft(cfg host.Config, s governance.Snapshot, requests string, now time.Time) (paths []string, err error) {
 	tasks, err := s.Tasks(cfg.Department, now)
 	if err != nil {
 		return nil, err
 	}
-	d := &drafter{cfg: cfg, standing: s}
+	d := &drafter{cfg: cfg, snapshot: s}
 	if err := errors.Join(d.items(tasks.Items), d.rules(tasks.Rules), d.matters(tasks.Matters),
 		d.requests(tasks.Grants, requests)); err != nil {
 		return nil, err
@@ -67,17 +67,17 @@ func (d *drafter) items(tasks []governance.Inherited[exchange.Item]) error {
 	}
 	file, err := fileedit.Edit(d.cfg.Catalogue, func(text []byte) (_ []byte, err error) {
 		for _, t := range tasks {
-			version := d.standing.Catalogue.Entry(self, t.Name).Version + 1
+			version := d.snapshot.Catalogue.Entry(self, t.Name).Version + 1
 			drafted := func(c exchange.CatalogueItem) bool { return c.Item == t.Name && c.Version >= version }
 			if t.From == "" || slices.ContainsFunc(own, drafted) {
 				continue
 			}
-			entry := d.standing.Catalogue.Entry(t.From, t.Name).CatalogueItem
+			entry := d.snapshot.Catalogue.Entry(t.From, t.Name).CatalogueItem
 			if entry.Source == t.From {
 				entry.Source = self
 			}
 			entry.Holder = self
-			entry.Provider = d.standing.Member(self).USCC
+			entry.Provider = d.snapshot.Member(self).USCC
 			entry.Version = version
 			entry.Approval = ""
 			if text, err = itemdraft.PutDraft(text, entry); err != nil {

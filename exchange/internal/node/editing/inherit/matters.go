@@ -26,8 +26,8 @@ func (d *drafter) matters(tasks []governance.Inherited[exchange.Matter]) error {
 	if err != nil {
 		return err
 	}
-	for _, from := range slices.Sorted(maps.Keys(d.standing.Estates)) {
-		texts := d.standing.Estates[from].MatterFiles
+	for _, from := range slices.Sorted(maps.Keys(d.snapshot.Estates)) {
+		texts := d.snapshot.Estates[from].MatterFiles
 		for _, name := range slices.Sorted(maps.Keys(texts)) {
 			was, err := matterfile.Parse(name, texts[name])
 			task := governance.Inherited[exchange.Matter]{Name: was.Matter, From: from}
@@ -85,7 +85,7 @@ func (d *drafter) rewriteMatter(text []byte, was matter.Definition) (_ []byte, e
 func (d *drafter) needEdits(n matter.Need, obtainer exchange.Dept, keys map[string]any) (edits []edit) {
 	var holders []exchange.Dept
 	for _, holder := range n.Holders {
-		if now := d.standing.Successions.Holder(holder, n.Item); now != obtainer && !slices.Contains(holders, now) {
+		if now := d.snapshot.Successions.Holder(holder, n.Item); now != obtainer && !slices.Contains(holders, now) {
 			holders = append(holders, now)
 		}
 	}

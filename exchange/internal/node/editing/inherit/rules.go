@@ -30,8 +30,8 @@ func (d *drafter) rules(tasks []governance.Inherited[exchange.Item]) error {
 		ruled[r.Item] = true
 		ids[r.ID] = true
 	}
-	for _, from := range slices.Sorted(maps.Keys(d.standing.Estates)) {
-		files := d.standing.Estates[from].RuleFiles
+	for _, from := range slices.Sorted(maps.Keys(d.snapshot.Estates)) {
+		files := d.snapshot.Estates[from].RuleFiles
 		for _, name := range slices.Sorted(maps.Keys(files)) {
 			was, err := rule.ReadRule(name, files[name])
 			task := governance.Inherited[exchange.Item]{Name: was.Item, From: from}
@@ -43,7 +43,7 @@ func (d *drafter) rules(tasks []governance.Inherited[exchange.Item]) error {
 				id = fmt.Sprintf("%.58s-%d", was.ID, n)
 			}
 			ids[id] = true
-			text, err := d.rewriteRule(files[name], was, id, d.standing.Catalogue.Entry(from, was.Item).CatalogueItem)
+			text, err := d.rewriteRule(files[name], was, id, d.snapshot.Catalogue.Entry(from, was.Item).CatalogueItem)
 			if err != nil {
 				return fmt.Errorf("%s: %s: %w", from, name, err)
 			}
@@ -58,7 +58,7 @@ func (d *drafter) rules(tasks []governance.Inherited[exchange.Item]) error {
 // rewriteRule makes a predecessor's rule this department's own. It returns nil if no other recipient is left.
 func (d *drafter) rewriteRule(text []byte, was policy.Rule, id string, item exchange.CatalogueItem) ([]byte, error) {
 	var book governance.RuleBook
-	if err := book.LoadBaseline(d.cfg.Department, d.standing); err != nil {
+	if err := book.LoadBaseline(d.cfg.Department, d.snapshot); err != nil {
 		return nil, err
 	}
 	next := was
@@ -78,8 +78,8 @@ func (d *drafter) rewriteRule(text []byte, was policy.Rule, id string, item exch
 		return nil, err
 	}
 	item.Holder = next.Provider
-	book.Words.Items = []exchange.CatalogueItem{item}
-	if rewritten, err := rulefile.Rewrite(text, was, next, book.Words); err == nil {
+	book.Vocabulary.Items = []exchange.CatalogueItem{item}
+	if rewritten, err := rulefile.Rewrite(text, was, next, book.Vocabulary); err == nil {
 		return rewritten, nil
 	}
 	return text, nil // it no longer fits the baseline or the item, and xinqiao policy check says where

@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/node/editing/fileedit"
 	"xinqiao/exchange/internal/node/editing/itemdraft"
 	"xinqiao/exchange/internal/node/host"
@@ -38,16 +38,16 @@ func (d *Desk) newRequest(ctx context.Context, w *draft) (r itemdraft.Request, e
 	if err := d.Sources.CheckLogin(ctx, w.Database); err != nil {
 		return r, err
 	}
-	self := d.Party.Self
-	standing, err := d.Publisher.RuleStanding(ctx)
+	self := d.Member.Self
+	snapshot, err := d.Publisher.RuleSnapshot(ctx)
 	if err != nil {
 		return r, err
 	}
 	r = itemdraft.Request{Item: cmp.Or(w.Code, exchange.Item(string(self)+"/item-"+w.ID)), Config: d.Host.Config,
-		ConfigPath: host.ConfigFile(d.Host.Config), Provider: standing.Member(self).USCC, Clock: d.Host.Clock,
+		ConfigPath: host.ConfigFile(d.Host.Config), Provider: snapshot.Member(self).USCC, Clock: d.Host.Clock,
 		Progress: io.Discard}
 	r.Config.Sources = d.Sources.Configs()
-	err = errors.Join(d.checkFiles(ctx, ""), r.Book.LoadBaseline(self, standing))
+	err = errors.Join(d.checkFiles(ctx, ""), r.Book.LoadBaseline(self, snapshot))
 	return r, err
 }
 
@@ -72,7 +72,7 @@ func (d *Desk) survey(ctx context.Context, w *draft, name string) error {
 	} else if err != nil {
 		return err
 	}
-	w.form, w.Table, w.Purposes = form, name, r.Book.Words.Purposes
+	w.form, w.Table, w.Purposes = form, name, r.Book.Vocabulary.Purposes
 	w.Columns, w.Answers = form.Guess()
 	w.Reports = nil
 	w.Confirmed = false
@@ -146,8 +146,8 @@ func (d *Desk) checkUnedited(ctx context.Context) error {
 
 // checkCode refuses a code that is malformed or taken. It may be empty.
 func (d *Desk) checkCode(ctx context.Context, code exchange.Item) error {
-	listed, err := d.Party.Listed(ctx)
-	taken := func(l grounds.Listed) bool { return l.Holder == d.Party.Self && l.Item == code }
+	listed, err := d.Member.Listed(ctx)
+	taken := func(l decision.Listed) bool { return l.Holder == d.Member.Self && l.Item == code }
 	if code != "" && (!code.Valid() || code.Class() == exchange.DepositClass || slices.ContainsFunc(listed, taken)) {
 		return offer.Invalid("code")
 	}
@@ -155,7 +155,7 @@ func (d *Desk) checkCode(ctx context.Context, code exchange.Item) error {
 		return err
 	}
 	// One signature adds an item, because nothing is answered until two have signed its rule.
-	rules, err := d.Publisher.RulesOf(ctx, d.Party.Self)
+	rules, err := d.Publisher.RulesOf(ctx, d.Member.Self)
 	if slices.ContainsFunc(rules, func(r policy.Rule) bool { return r.Item == code }) {
 		return offer.Refuse("ruled", string(code))
 	}

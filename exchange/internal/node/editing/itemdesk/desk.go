@@ -15,7 +15,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/node/editing/publish"
 	"xinqiao/exchange/internal/node/host"
@@ -29,7 +29,7 @@ import (
 // Config is what a Desk needs. Every field is required.
 type Config struct {
 	Host      *host.Host
-	Party     *party.Party
+	Member    *local.Member
 	Publisher *publish.Publisher
 	Sources   *sources.Set
 	Recalls   *recall.Service
@@ -67,7 +67,7 @@ func New(c Config) (*Desk, error) {
 
 // Overview lists the department's published items. Only the report of the item detailed has findings.
 func (d *Desk) Overview(ctx context.Context, officer string, detailed exchange.Item) (o offer.Overview, err error) {
-	listed, err := d.Party.Listed(ctx)
+	listed, err := d.Member.Listed(ctx)
 	if err != nil {
 		return o, err
 	}
@@ -77,7 +77,7 @@ func (d *Desk) Overview(ctx context.Context, officer string, detailed exchange.I
 	}
 	waiting, err := d.waitingRecalls()
 	for _, l := range listed {
-		if r := reports[l.Item]; l.Holder == d.Party.Self {
+		if r := reports[l.Item]; l.Holder == d.Member.Self {
 			export := configs[r.Source].Tables != nil
 			report := describe(r, export)
 			_, licence := l.Field(exchange.ECertField) // it is in the vault, even if none is issued yet

@@ -54,9 +54,9 @@ func (d *Desk) checkExport(ctx context.Context, w *draft) error {
 
 // publishedEntry refuses an item that is not on the ledger.
 func (d *Desk) publishedEntry(ctx context.Context, item exchange.Item) (exchange.CatalogueItem, error) {
-	listed, err := d.Party.Listed(ctx)
+	listed, err := d.Member.Listed(ctx)
 	for _, l := range listed {
-		if l.Holder == d.Party.Self && l.Item == item {
+		if l.Holder == d.Member.Self && l.Item == item {
 			return *l.CatalogueItem, nil
 		}
 	}
@@ -66,9 +66,9 @@ func (d *Desk) publishedEntry(ctx context.Context, item exchange.Item) (exchange
 // entriesOfExport returns the published items that are read from an item's export.
 func (d *Desk) entriesOfExport(ctx context.Context, item exchange.Item) (entries []exchange.CatalogueItem, err error) {
 	items := d.sameFile(item)
-	listed, err := d.Party.Listed(ctx)
+	listed, err := d.Member.Listed(ctx)
 	for _, l := range listed {
-		if l.Holder == d.Party.Self && slices.Contains(items, l.Item) {
+		if l.Holder == d.Member.Self && slices.Contains(items, l.Item) {
 			entries = append(entries, *l.CatalogueItem)
 		}
 	}
@@ -101,7 +101,7 @@ func (d *Desk) readUpload(ctx context.Context, w *draft, counts *source.RowCount
 // try reads an item's data with settings that are not in use.
 func (d *Desk) try(ctx context.Context, entry exchange.CatalogueItem, s itemSettings, counts *source.RowCounts) (
 	quality.Report, error) {
-	office := source.Office{Items: []exchange.CatalogueItem{entry}, Engine: d.Party.Engine, Clock: d.Host.Clock,
+	office := source.Office{Items: []exchange.CatalogueItem{entry}, Engine: d.Member.Engine, Clock: d.Host.Clock,
 		Population: d.Host.Config.Population, IndexDir: d.Host.Config.Data, RowCounts: counts}
 	var trial department.Sources
 	if err := cmp.Or(d.Sources.CheckLogin(ctx, s.Source), trial.Attach(s.Source, s.Config, office)); err != nil {

@@ -20,7 +20,7 @@ func (d *Desk) Keywords(ctx context.Context, item exchange.Item, typed string) (
 	path := d.Host.Config.Catalogue
 	words := itemdraft.SplitKeywords(typed)
 	file, err := fileedit.Edit(path, func(old []byte) ([]byte, error) {
-		items, _, err := governance.ReadCatalogue(path, d.Party.Self)
+		items, _, err := governance.ReadCatalogue(path, d.Member.Self)
 		i := slices.IndexFunc(items, func(entry exchange.CatalogueItem) bool { return entry.Item == item })
 		if err != nil || i < 0 {
 			return nil, offer.Refuse("edited", "")
@@ -69,9 +69,9 @@ func (d *Desk) checkRevisable(ctx context.Context, entry exchange.CatalogueItem)
 	if err := d.checkUnedited(ctx); err != nil {
 		return err
 	}
-	listed, err := d.Party.Listed(ctx)
+	listed, err := d.Member.Listed(ctx)
 	for _, l := range listed {
-		if l.Holder == d.Party.Self && l.Item == entry.Item && l.Objection != nil {
+		if l.Holder == d.Member.Self && l.Item == entry.Item && l.Objection != nil {
 			return offer.Refuse("objected", "")
 		}
 	}

@@ -28,7 +28,7 @@ func (d *Desk) waitingRecalls() (map[exchange.Item]halfSigned, error) {
 	stored, _, err := d.halfSigned.Get([]byte(recallsKey))
 	waiting := map[exchange.Item]halfSigned{}
 	for item, h := range stored {
-		r, err := governance.ReadRecall(d.Party.Engine, h.Content)
+		r, err := governance.ReadRecall(d.Member.Engine, h.Content)
 		if due := time.Unix(r.Manifest.NotAfter, 0); err == nil && d.Host.Clock().Before(due) {
 			h.recall, h.shown = r, &offer.Recall{RecallForm: r.Form, Signed: h.Role, Due: due}
 			waiting[item] = h
@@ -46,7 +46,7 @@ func (d *Desk) Recall(ctx context.Context, item exchange.Item, f *exchange.Recal
 	case err != nil:
 		return q, err
 	case f != nil:
-		r, err = governance.NewRecall(d.Party.Engine, d.Host.Ledger.Origin(), d.Party.Self, *f, d.Host.Clock())
+		r, err = governance.NewRecall(d.Member.Engine, d.Host.Ledger.Origin(), d.Member.Self, *f, d.Host.Clock())
 		if err != nil {
 			return q, offer.Invalid("reason")
 		}
@@ -58,7 +58,7 @@ func (d *Desk) Recall(ctx context.Context, item exchange.Item, f *exchange.Recal
 	} else if err != nil {
 		return q, err
 	}
-	words, err := d.Party.Words(ctx)
+	vocabulary, err := d.Member.RuleVocabulary(ctx)
 	if err != nil {
 		return q, err
 	}
@@ -66,7 +66,7 @@ func (d *Desk) Recall(ctx context.Context, item exchange.Item, f *exchange.Recal
 		return d.signRecall(ctx, r, waiting[item].recall.ID, by, sig)
 	}
 	q.Payload, err = signing.NewBundlePayload(r.Bundle.Manifest, signing.Change{Files: r.Bundle.Files})
-	q.Names = signing.Glossary{Words: words}.Names(q.Payload)
+	q.Names = signing.Glossary{Vocabulary: vocabulary}.Names(q.Payload)
 	return q, err
 }
 

@@ -32,7 +32,7 @@ func (v revisions) baseOf(ctx context.Context, item exchange.Item) (string, erro
 	if _, withdrawn := errors.AsType[*offer.Refusal](err); withdrawn {
 		return "", nil
 	}
-	sum := v.desk.Party.Engine.Sum(canon.MustMarshal(entry))
+	sum := v.desk.Member.Engine.Sum(canon.MustMarshal(entry))
 	return fmt.Sprintf("revision %x %x", v.desk.Sources.Contract(item), sum), err
 }
 

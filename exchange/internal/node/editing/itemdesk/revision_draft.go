@@ -38,7 +38,7 @@ func (v revisions) begin(ctx context.Context, w *draft) (err error) {
 		return err
 	}
 	w.Title = lang.Text{ZH: entry.Title, EN: entry.TitleEN}
-	w.Purposes = r.Book.Words.Purposes
+	w.Purposes = r.Book.Vocabulary.Purposes
 	w.Columns, w.Answers = w.form.Guess()
 	w.Declarations = w.form.Declarations()
 	return nil

@@ -107,7 +107,7 @@ func (d *Desk) replaceUploads(ctx context.Context, match func(waitingUpload) boo
 	var kept []waitingUpload
 	now := d.Host.Clock()
 	for _, u := range stored {
-		if match(u) || now.After(u.Due) && d.Party.ClockAgreed(ctx) {
+		if match(u) || now.After(u.Due) && d.Member.ClockAgreed(ctx) {
 			unused = u.appendIfUnused(unused, reason, now)
 		} else {
 			kept = append(kept, u)
@@ -217,11 +217,11 @@ func (d *Desk) installUpload(ctx context.Context, u waitingUpload, signers []str
 
 // checkSigners requires two different people, of whom the first is still in office.
 func (d *Desk) checkSigners(ctx context.Context, u waitingUpload, second signing.Signed) error {
-	standing, err := d.Publisher.RuleStanding(ctx)
+	snapshot, err := d.Publisher.RuleSnapshot(ctx)
 	if err != nil {
 		return err
 	}
-	inOffice := slices.ContainsFunc(standing.Member(d.Party.Self).Administrators, func(a exchange.Administrator) bool {
+	inOffice := slices.ContainsFunc(snapshot.Member(d.Member.Self).Administrators, func(a exchange.Administrator) bool {
 		return a.Key == u.Key && a.Role == u.First.Role && a.SignsAt(d.Host.Clock())
 	})
 	if !inOffice || !u.WaitsFor(second.Role) || second.Key == u.Key || second.Signer == u.First.By {

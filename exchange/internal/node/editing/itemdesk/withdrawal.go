@@ -23,7 +23,7 @@ func (w withdrawals) Breaks(ctx context.Context, item exchange.Item, next ...exc
 	[]impact.Use, error) {
 	uses, err := w.desk.Publisher.Matters().Uses(ctx, false)
 	uses = slices.DeleteFunc(slices.Clone(uses), func(u impact.Use) bool { return u.Item != item })
-	return impact.Breaks(uses, impact.Catalogue(w.desk.Party.Self, next)), err
+	return impact.Breaks(uses, impact.Catalogue(w.desk.Member.Self, next)), err
 }
 
 // Withdraw takes an item off the ledger, and voids its changes that wait for a second signature.
@@ -48,7 +48,7 @@ func (w withdrawals) Withdraw(ctx context.Context, item exchange.Item, s signing
 func (w withdrawals) markAsDraft(item exchange.Item) error {
 	path := w.desk.Host.Config.Catalogue
 	file, err := fileedit.Edit(path, func(old []byte) ([]byte, error) {
-		published, drafts, faults := governance.ReadCatalogue(path, w.desk.Party.Self)
+		published, drafts, faults := governance.ReadCatalogue(path, w.desk.Member.Self)
 		isItem := func(entry exchange.CatalogueItem) bool { return entry.Item == item }
 		if i := slices.IndexFunc(published, isItem); i >= 0 {
 			return itemdraft.PutDraft(old, published[i])

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/node/host"
 )
 
@@ -21,8 +21,8 @@ func TestWithdrawalMarksAnEntryThatIsBeingEdited(t *testing.T) {
 		if err := os.WriteFile(path, []byte(edited), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		d := &Desk{Config: Config{Host: &host.Host{}, Party: &party.Party{}}}
-		d.Party.Self = "minzheng"
+		d := &Desk{Config: Config{Host: &host.Host{}, Member: &local.Member{}}}
+		d.Member.Self = "minzheng"
 		d.Host.Config.Catalogue = path
 		if err := (withdrawals{d}).markAsDraft("civil/relief"); err != nil {
 			t.Fatal(err)

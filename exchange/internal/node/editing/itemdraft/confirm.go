@@ -162,13 +162,13 @@ func (d *draft) summaryNotes(report quality.Report) (notes []string) {
 func (d *draft) correct(line quality.SummaryLine, report quality.Report) {
 	switch line.Topic {
 	case quality.TopicIdentifier:
-		d.askAgain("subject", d.describe(d.candidates()), d.changeSubjects)
+		d.reprompt("subject", d.describe(d.candidates()), d.changeSubjects)
 	case quality.TopicName:
 		if d.canCheckNames() {
-			d.askAgain("name-column", d.describe(d.columns), d.setNames)
+			d.reprompt("name-column", d.describe(d.columns), d.setNames)
 		}
 	case quality.TopicKey:
-		d.askAgain("rows", d.fieldNames(), d.changeRows)
+		d.reprompt("rows", d.fieldNames(), d.changeRows)
 		if s, ok := d.origin.(*serviceOrigin); ok {
 			s.askPaging(d)
 		}

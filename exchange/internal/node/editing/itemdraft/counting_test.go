@@ -271,7 +271,7 @@ func reviseContract(t *testing.T, register, contract string) *wizard {
 	}
 	check(t, os.WriteFile(r.ConfigPath, []byte(config), 0o600))
 	reload(t, &r)
-	form, err := NewRevisionForm(t.Context(), r, r.Book.Words.Items[0], r.Config.Sources["exports"], t.TempDir())
+	form, err := NewRevisionForm(t.Context(), r, r.Book.Vocabulary.Items[0], r.Config.Sources["exports"], t.TempDir())
 	check(t, err)
 	return startWizard(t, form)
 }

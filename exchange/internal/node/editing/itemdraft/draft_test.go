@@ -61,7 +61,7 @@ func newRequest(t *testing.T, register string) Request {
 		Provider: "11990100MB1A000221", Clock: time.Now, Progress: io.Discard}
 	check(t, os.WriteFile(r.ConfigPath, []byte(testConfig), 0o600), os.WriteFile(r.File, []byte(register), 0o600),
 		os.WriteFile(filepath.Join(dir, "catalogue.json"), []byte("[\n// none [yet]\n]\n// end ]"), 0o600))
-	words := rule.Vocabulary{Published: true,
+	vocabulary := rule.Vocabulary{Published: true,
 		Depts: []policy.Term{{Code: "minzheng"}, {Code: "zhujian"}, {Code: "gongan"}}}
 	tutorial, err := os.ReadFile("../../../../../deploy/docs/start.md")
 	check(t, err)
@@ -69,10 +69,10 @@ func newRequest(t *testing.T, register string) Request {
 	law, err := profile.Text("cn")
 	check(t, err)
 	text = bytes.Replace(text, []byte("profile: cn"), []byte("profile: {name: cn, sm3: "+sm3(law)+"}"), 1)
-	r.Book.Baseline, err = rule.ParseBaseline(rule.BaselineFile, text, words)
+	r.Book.Baseline, err = rule.ParseBaseline(rule.BaselineFile, text, vocabulary)
 	check(t, err)
-	words.Published = false
-	r.Book.Words, r.Book.Baseline.Bases = words.WithBaseline(r.Book.Baseline), exchange.Bases()
+	vocabulary.Published = false
+	r.Book.Vocabulary, r.Book.Baseline.Bases = vocabulary.WithBaseline(r.Book.Baseline), exchange.Bases()
 	r.Answers = map[string][]string{"privacy-report": {r.File}}
 	for answer := range strings.FieldsSeq(testAnswers) {
 		flag, value, _ := strings.Cut(answer, "=")
@@ -86,7 +86,7 @@ func reload(t *testing.T, r *Request) {
 	var err error
 	r.Config, err = host.Load(r.ConfigPath)
 	check(t, err)
-	r.Book.Words.Items, _, err = governance.ReadCatalogue(r.Config.Catalogue, "minzheng")
+	r.Book.Vocabulary.Items, _, err = governance.ReadCatalogue(r.Config.Catalogue, "minzheng")
 	check(t, err)
 }
 

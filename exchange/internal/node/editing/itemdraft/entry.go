@@ -28,7 +28,7 @@ func (d *draft) startEntry() {
 
 func (d *draft) conditions(purposes []string) *exchange.Conditions {
 	c := &exchange.Conditions{Terms: cmp.Or(d.old.Conditions, &exchange.Conditions{}).Terms}
-	for _, purpose := range d.Book.Words.Purposes {
+	for _, purpose := range d.Book.Vocabulary.Purposes {
 		if slices.Contains(purposes, purpose.Code) {
 			c.Purposes = append(c.Purposes, exchange.Purpose(purpose.Code))
 			c.Scope = append(c.Scope, cmp.Or(purpose.ZH, purpose.Code))

@@ -123,8 +123,8 @@ func (v *interview) ask(flag, choices string, accept func(string) error) {
 	v.resolve("--"+flag, help, strings.Join(v.answers[flag], ","), accept)
 }
 
-// askAgain prompts for a new answer.
-func (v *interview) askAgain(flag, choices string, accept func(string) error) {
+// reprompt prompts for a new answer.
+func (v *interview) reprompt(flag, choices string, accept func(string) error) {
 	delete(v.answers, flag)
 	v.ask(flag, choices, accept)
 }

@@ -34,7 +34,7 @@ func TestAddMatch(t *testing.T) {
 	}
 	checkRule := func() {
 		reload(t, &r)
-		drafted, err := rule.ParseRule("", []byte(snapshot(t, r)["civil-marriage-01.yaml"]), r.Book.Words)
+		drafted, err := rule.ParseRule("", []byte(snapshot(t, r)["civil-marriage-01.yaml"]), r.Book.Vocabulary)
 		if err != nil || drafted.Limits != (policy.Limits{Batch: 1_000_000, Matches: 4}) {
 			t.Errorf("%+v, %v", drafted, err)
 		}

@@ -45,7 +45,7 @@ func newRevisedItem(t *testing.T) revisedItem {
 	edited := strings.Replace(snapshot(t, r)["node.yaml"], "about: person", "about: person\n          zone: UTC", 1)
 	check(t, os.WriteFile(r.ConfigPath, []byte(edited), 0o600))
 	reload(t, &r)
-	entry := r.Book.Words.Items[0]
+	entry := r.Book.Vocabulary.Items[0]
 	entry.MaterialType = "lease"
 	entry.Fields[1].Pattern = ".+婚"
 	entry.Fields[3].Unit = "元"

@@ -19,7 +19,7 @@ import (
 
 // findOld finds the entry to replace. Its description need not be given again, but its declarations must.
 func (d *draft) findOld() error {
-	i := slices.IndexFunc(d.Book.Words.Items, func(c exchange.CatalogueItem) bool { return c.Item == d.Item })
+	i := slices.IndexFunc(d.Book.Vocabulary.Items, func(c exchange.CatalogueItem) bool { return c.Item == d.Item })
 	switch {
 	case i < 0 && !d.Replace:
 		return nil
@@ -28,7 +28,7 @@ func (d *draft) findOld() error {
 	case !d.Replace:
 		return exchange.Errorf("%s is already in %s: add --replace, or choose another name", d.Item, d.Config.Catalogue)
 	}
-	if d.old = d.Book.Words.Items[i]; d.old.Table != nil || d.old.Denial != nil {
+	if d.old = d.Book.Vocabulary.Items[i]; d.old.Table != nil || d.old.Denial != nil {
 		return exchange.Errorf("%s is a delivered table or is not shared: edit it in %s", d.Item, d.Config.Catalogue)
 	}
 	if d.Match && !d.old.IsMatch() { // its grants were given for single lookups
@@ -114,7 +114,7 @@ func (d *draft) replaceRule(id string, f fileedit.File) (fileedit.File, error) {
 	}
 	ids := map[string]string{}
 	for name, text := range texts {
-		if r, err := rule.ParseRule(name, text, d.Book.Words); err == nil && r.Item == d.Item {
+		if r, err := rule.ParseRule(name, text, d.Book.Vocabulary); err == nil && r.Item == d.Item {
 			ids[name] = r.ID
 		}
 	}
@@ -128,8 +128,8 @@ func (d *draft) replaceRule(id string, f fileedit.File) (fileedit.File, error) {
 		return f, err
 	}
 	texts[filepath.Base(f.Path)] = f.Content
-	book := governance.RuleBook{Words: d.Book.Words, Baseline: d.Book.Baseline}
-	book.Words.Items = append(slices.DeleteFunc(slices.Clone(book.Words.Items),
+	book := governance.RuleBook{Vocabulary: d.Book.Vocabulary, Baseline: d.Book.Baseline}
+	book.Vocabulary.Items = append(slices.DeleteFunc(slices.Clone(book.Vocabulary.Items),
 		func(c exchange.CatalogueItem) bool { return c.Item == d.Item }), d.entry)
 	return f, book.Parse(d.Config.Department, texts, restrictions)
 }

@@ -54,7 +54,7 @@ func TestReplace(t *testing.T) {
 		check(t, err)
 	}
 	reload(t, &r)
-	if s, items := r.Config.Sources, r.Book.Words.Items; len(s["exports"].Tables.Items) != 0 ||
+	if s, items := r.Config.Sources, r.Book.Vocabulary.Items; len(s["exports"].Tables.Items) != 0 ||
 		len(s["registry"].Service.Items) != 2 || len(items) != 2 || items[0].Version != 2 || items[1].Version != 3 {
 		t.Errorf("after moving both to the service: %+v", snapshot(t, r))
 	}

@@ -21,19 +21,19 @@ type ruleTerms struct {
 
 // otherDepartments returns the members that could request the item.
 func (d *draft) otherDepartments() []policy.Term {
-	return slices.DeleteFunc(slices.Clone(d.Book.Words.Depts), func(t policy.Term) bool {
+	return slices.DeleteFunc(slices.Clone(d.Book.Vocabulary.Depts), func(t policy.Term) bool {
 		return t.Code == string(d.Config.Department)
 	})
 }
 
 func (d *draft) askRule() {
-	words, t := d.Book.Words, &d.terms
+	vocabulary, t := d.Book.Vocabulary, &d.terms
 	d.ask("allow", d.fieldNames(), d.setAllowed)
 	t.departments = d.someOf("to", d.otherDepartments())
-	t.purposes = d.someOf("purpose", words.Purposes)
-	t.matters = d.someOf("matter", words.Matters)
+	t.purposes = d.someOf("purpose", vocabulary.Purposes)
+	t.matters = d.someOf("matter", vocabulary.Matters)
 	if !slices.Equal(d.answers["basis"], []string{string(exchange.BasisSubjectRequest)}) {
-		t.roles = d.someOf("role", words.Roles)
+		t.roles = d.someOf("role", vocabulary.Roles)
 	}
 	var bases []policy.Term
 	for _, basis := range d.Book.Baseline.Bases {
@@ -118,9 +118,9 @@ func (d *draft) ruleText(id string) ([]byte, error) {
 		r.Fields[f.Name] = views
 		order = append(order, f.Name)
 	}
-	words := d.Book.Words
-	words.Items = []exchange.CatalogueItem{d.entry}
-	return rulefile.Rewrite(nil, policy.Rule{}, r, words, order...)
+	vocabulary := d.Book.Vocabulary
+	vocabulary.Items = []exchange.CatalogueItem{d.entry}
+	return rulefile.Rewrite(nil, policy.Rule{}, r, vocabulary, order...)
 }
 
 func typed[T ~string](codes []string) (list []T) {

@@ -69,7 +69,7 @@ func (s *serviceOrigin) findRows(d *draft) error {
 	config, p := d.Config.Sources[s.name].Service, d.Config.Population
 	whole, err := config.Sample(s.response, "")
 	if err != nil || len(whole) == 0 {
-		return cmp.Or(err, ErrNoSubject)
+		return cmp.Or(err, errNoSubject)
 	}
 	identifiers, parents := whole[0], map[string]bool{}
 	maps.DeleteFunc(identifiers, func(_, text string) bool {
@@ -81,7 +81,7 @@ func (s *serviceOrigin) findRows(d *draft) error {
 	}
 	choices := slices.Sorted(maps.Keys(parents))
 	if len(choices) == 0 {
-		return ErrNoSubject
+		return errNoSubject
 	} else if len(choices) == 1 {
 		d.assume("record", choices[0])
 	}

@@ -10,12 +10,12 @@ import (
 	"xinqiao/exchange/internal/supply/reading"
 )
 
-// ErrNoSubject means that no column could identify whom the rows are about.
-var ErrNoSubject = errors.New("no column has valid citizen numbers or credit codes: " +
+// errNoSubject means that no column could identify whom the rows are about.
+var errNoSubject = errors.New("no column has valid citizen numbers or credit codes: " +
 	"the data needs at least one row, with its identifier exported as text")
 
 // LacksSubject reports whether an error of Add means that no column has identifiers.
-func (Request) LacksSubject(err error) bool { return errors.Is(err, ErrNoSubject) }
+func (Request) LacksSubject(err error) bool { return errors.Is(err, errNoSubject) }
 
 // subjectColumns says whom a row is about.
 type subjectColumns struct {
@@ -68,7 +68,7 @@ func (d *draft) proposeSubject() *column {
 func (d *draft) askSubject() error {
 	candidates := d.candidates()
 	if len(candidates) == 0 {
-		return ErrNoSubject
+		return errNoSubject
 	}
 	proposed := d.proposeSubject()
 	d.subject = cmp.Or(proposed, candidates[0])

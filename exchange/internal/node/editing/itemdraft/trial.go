@@ -48,9 +48,9 @@ func (d *draft) assumeDeclarations() {
 	for _, f := range d.fields {
 		names = append(names, string(f.Name))
 	}
-	words := d.Book.Words // a matter adds codes after the trial's own
+	vocabulary := d.Book.Vocabulary // a matter adds codes after the trial's own
 	for flag, answer := range map[string]string{
-		"purpose": words.Purposes[0].Code, "matter": words.Matters[0].Code, "role": words.Roles[0].Code,
+		"purpose": vocabulary.Purposes[0].Code, "matter": vocabulary.Matters[0].Code, "role": vocabulary.Roles[0].Code,
 		"basis": "consent",
 		"allow": strings.Join(names, ","), "to": string(d.Trial.Requester), "title": "试用 " + path.Base(string(d.Item)),
 		"class": "试用", "updated": "irregular", "grade": "general", "sensitive": "none",

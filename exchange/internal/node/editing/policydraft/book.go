@@ -21,15 +21,15 @@ import (
 // A book is a department's rule files, with edits that are not written yet.
 type book struct {
 	dir          string
-	words        rule.Vocabulary
+	vocabulary   rule.Vocabulary
 	saved, texts map[string][]byte
 	rules        map[string]policy.Rule // by file name; without those that cannot be parsed
 	read         func(text []byte) (policy.Rule, bool)
 }
 
-func readBook(c host.Config, words rule.Vocabulary, read func([]byte) (policy.Rule, bool)) (b book, err error) {
-	b = book{dir: c.Rules, words: words, read: read}
-	if b.words.Items, err = host.ReadAllItems(c); err != nil {
+func readBook(c host.Config, vocabulary rule.Vocabulary, read func([]byte) (policy.Rule, bool)) (b book, err error) {
+	b = book{dir: c.Rules, vocabulary: vocabulary, read: read}
+	if b.vocabulary.Items, err = host.ReadAllItems(c); err != nil {
 		return b, err
 	}
 	b.saved, _, err = governance.ReadRules(c.Rules)
@@ -88,7 +88,7 @@ func (b book) put(r policy.Rule) (err error) {
 			name = r.ID + ".yaml"
 		}
 	}
-	b.texts[name], err = rulefile.Rewrite(b.texts[name], b.rules[name], r, b.words)
+	b.texts[name], err = rulefile.Rewrite(b.texts[name], b.rules[name], r, b.vocabulary)
 	maps.Copy(b.rules, b.parse(map[string][]byte{name: b.texts[name]}))
 	return err
 }
@@ -110,7 +110,7 @@ func (b book) permit(item exchange.CatalogueItem, requester exchange.Dept, wante
 	matters []matter.Definition) policy.Rule {
 	r := rulefile.Default(item, from, to)
 	r.Purposes, r.To = wanted.Purposes, []policy.Recipient{{Dept: requester}}
-	for _, role := range b.words.Roles { // a matter does not say who handles it
+	for _, role := range b.vocabulary.Roles { // a matter does not say who handles it
 		if role.Code != string(policy.Supervisor) {
 			r.To[0].Roles = append(r.To[0].Roles, exchange.Role(role.Code))
 		}
@@ -161,8 +161,8 @@ func widenParams(limits map[string]policy.ParamLimit, periods exchange.Params, a
 
 // item returns an entry of the department's catalogue, or the zero entry.
 func (b book) item(name exchange.Item) (item exchange.CatalogueItem) {
-	if i := slices.IndexFunc(b.words.Items, func(c exchange.CatalogueItem) bool { return c.Item == name }); i >= 0 {
-		item = b.words.Items[i]
+	if i := slices.IndexFunc(b.vocabulary.Items, func(c exchange.CatalogueItem) bool { return c.Item == name }); i >= 0 {
+		item = b.vocabulary.Items[i]
 	}
 	return item
 }

@@ -14,7 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/node/editing/fileedit"
 	"xinqiao/exchange/internal/node/editing/publish"
 	"xinqiao/exchange/internal/node/editing/rulefile"
@@ -29,7 +29,7 @@ import (
 // Editor implements console.Rules and console.Roster. Every field is required.
 type Editor struct {
 	Host      *host.Host
-	Party     *party.Party
+	Member    *local.Member
 	Publisher *publish.Publisher
 	Query     *query.Ledger
 	Approvals *approval.Service
@@ -39,29 +39,29 @@ type Editor struct {
 
 // published returns the vocabulary and the files of each bundle in force.
 func (e *Editor) published(ctx context.Context) (rule.Vocabulary, map[rule.Kind]map[string][]byte, error) {
-	standing, err := e.Publisher.RuleStanding(ctx)
+	snapshot, err := e.Publisher.RuleSnapshot(ctx)
 	if err != nil {
 		return rule.Vocabulary{}, nil, err
 	}
 	files := map[rule.Kind]map[string][]byte{}
-	for kind, held := range standing.Rules.Bundles {
+	for kind, held := range snapshot.Rules.Bundles {
 		signed, _, _ := rule.DecodeSigned(held.Content) // empty unless it is valid
 		files[kind] = signed.Files
 	}
-	words, err := e.Party.Words(ctx)
-	return words, files, err
+	vocabulary, err := e.Member.RuleVocabulary(ctx)
+	return vocabulary, files, err
 }
 
 // InForce reads the rules and restrictions from the ledger.
 func (e *Editor) InForce(ctx context.Context) (governance.RuleBook, error) {
-	words, err := e.Party.Words(ctx)
+	vocabulary, err := e.Member.RuleVocabulary(ctx)
 	if err != nil {
 		return governance.RuleBook{}, err
 	}
-	book := governance.RuleBook{Words: words}
-	reader, self := e.Party.Reader, string(e.Host.Config.Department)
+	book := governance.RuleBook{Vocabulary: vocabulary}
+	reader, self := e.Member.Reader, string(e.Host.Config.Department)
 	err = e.Host.Ledger.Read(ctx, func(v *ledger.View) error {
-		published, err := reader.Words(v)
+		published, err := reader.Vocabulary(v)
 		// A bundle that is missing or invalid stays empty: it permits nothing.
 		rules, _ := reader.Bundle(v, v.Fact(ledger.FactRules, self), published)
 		own, _ := reader.Bundle(v, v.Fact(ledger.FactRestrictions, self), published)
@@ -75,11 +75,11 @@ func (e *Editor) InForce(ctx context.Context) (governance.RuleBook, error) {
 // Draft returns the rule with an ID as its file has it, or else a new one for an item or a share request.
 func (e *Editor) Draft(ctx context.Context, id string, item exchange.Item, request string) (d approval.RuleDraft,
 	err error) {
-	words, files, err := e.published(ctx)
+	vocabulary, files, err := e.published(ctx)
 	if err != nil {
 		return d, err
 	}
-	b, err := readBook(e.Host.Config, words, e.Party.Reader.Rule)
+	b, err := readBook(e.Host.Config, vocabulary, e.Member.Reader.Rule)
 	if err != nil {
 		return d, fmt.Errorf("%w: %w", approval.ErrBroken, err)
 	}
@@ -90,7 +90,7 @@ func (e *Editor) Draft(ctx context.Context, id string, item exchange.Item, reque
 			}
 		}
 	}
-	d = approval.RuleDraft{Rule: b.rules[b.file(id)], Words: b.words, Revision: e.revision(b.saved)}
+	d = approval.RuleDraft{Rule: b.rules[b.file(id)], Vocabulary: b.vocabulary, Revision: e.revision(b.saved)}
 	if id == "" {
 		d.Rule, err = e.suggest(ctx, b, item, request)
 	}
@@ -109,7 +109,7 @@ func (e *Editor) Draft(ctx context.Context, id string, item exchange.Item, reque
 		}
 		return e.propose(ctx, approval.Edit{Kind: rule.KindRules, Rules: b.texts}, b.changes())
 	}
-	baseline, err := e.Party.Baseline(ctx)
+	baseline, err := e.Member.Baseline(ctx)
 	if baseline != nil {
 		d.Bases = baseline.Bases
 	}

@@ -73,7 +73,7 @@ func (e *Editor) current() *names {
 
 // Roster returns the operators on the ledger and in the configuration file.
 func (e *Editor) Roster(ctx context.Context) (d approval.RosterDraft, err error) {
-	standing, err := e.Publisher.RuleStanding(ctx)
+	snapshot, err := e.Publisher.RuleSnapshot(ctx)
 	if err != nil {
 		return d, err
 	}
@@ -81,7 +81,7 @@ func (e *Editor) Roster(ctx context.Context) (d approval.RosterDraft, err error)
 	file, cfg, operators, err := e.readOperators(path)
 	d.Listed = operators
 	if err == nil {
-		d.Staff, err = governance.ReadStaff(e.Host.ID.Engine, e.Host.Config.Rules, standing)
+		d.Staff, err = governance.ReadStaff(e.Host.ID.Engine, e.Host.Config.Rules, snapshot)
 	}
 	if err != nil {
 		return d, fmt.Errorf("%w: %w", approval.ErrBroken, err)
@@ -89,12 +89,12 @@ func (e *Editor) Roster(ctx context.Context) (d approval.RosterDraft, err error)
 	ties, _ := host.DeclaredTies(cfg.Operators) // ParseConfig has checked them
 	listed, _ := json.Marshal(cfg.Operators)    // they are texts
 	d.Ties = ties.Of
-	for _, a := range standing.Member(cfg.Department).Administrators {
+	for _, a := range snapshot.Member(cfg.Department).Administrators {
 		if a.SignsAt(e.Host.Clock()) {
 			d.Administrators = append(d.Administrators, a.ID)
 		}
 	}
-	if d.Revision = e.revision(listed); standing.Rules.Bundles[rule.KindRoster].Content == nil {
+	if d.Revision = e.revision(listed); snapshot.Rules.Bundles[rule.KindRoster].Content == nil {
 		d.Serving = nil // the roster has expired
 	}
 	d.Reinstate = func(id exchange.Operator) (approval.Change, error) {
@@ -121,8 +121,8 @@ func (e *Editor) Roster(ctx context.Context) (d approval.RosterDraft, err error)
 		return e.propose(ctx, edit, files)
 	}
 	var book governance.RuleBook
-	err = book.LoadBaseline(cfg.Department, standing)
-	d.Roles = book.Words.Roles
+	err = book.LoadBaseline(cfg.Department, snapshot)
+	d.Roles = book.Vocabulary.Roles
 	return d, err
 }
 

@@ -46,7 +46,7 @@ examples:
 func testBook(t *testing.T, text string) book {
 	t.Helper()
 	value := []exchange.Mode{exchange.Value}
-	words := rule.Vocabulary{Law: profile.Profile{Guesses: 5},
+	vocabulary := rule.Vocabulary{Law: profile.Profile{Guesses: 5},
 		Depts:    []policy.Term{{Code: "shuiwu"}, {Code: "zhujian"}, {Code: "renshe"}},
 		Matters:  []policy.Term{{Code: "000725001000"}, {Code: "000714003000"}},
 		Purposes: []policy.Term{{Code: "housing"}}, Roles: []policy.Term{{Code: "case_handler"}, {Code: "supervisor"}},
@@ -54,11 +54,11 @@ func testBook(t *testing.T, text string) book {
 			Params: []exchange.Param{{Name: "months", Type: exchange.ParamMonths}},
 			Fields: []exchange.CatalogueField{{Name: "name", Modes: value},
 				{Name: "amount", Modes: value, Predicates: []string{"amount<=5"}}}}}}
-	if _, err := rule.ParseRule("a.yaml", []byte(text), words); err != nil {
+	if _, err := rule.ParseRule("a.yaml", []byte(text), vocabulary); err != nil {
 		t.Fatal(err)
 	}
 	texts := map[string][]byte{"a.yaml": []byte(text)}
-	b := book{words: words, texts: texts, read: readRule}
+	b := book{vocabulary: vocabulary, texts: texts, read: readRule}
 	b.rules = b.parse(texts)
 	return b
 }

@@ -23,7 +23,7 @@ type TrialMatter struct {
 	Definition   matter.Definition
 	Text         []byte // of the definition
 	Baseline     string // the file's path
-	Standing     governance.Standing
+	Standing     governance.Snapshot
 	Lead, Holder host.Config
 	Supervisor   exchange.Operator // who joins the lead's operators
 }
@@ -31,12 +31,12 @@ type TrialMatter struct {
 // Draft adds what the matter needs to the baseline, to the holder's catalogue and rules, and to the lead's operators
 // and matters. It writes all these files or none, removes no permission, and signs nothing.
 func (m TrialMatter) Draft(now time.Time) error {
-	var words rule.Vocabulary
-	baseline, err := fileedit.Edit(m.Baseline, func(text []byte) ([]byte, error) { return m.extend(text, &words) })
+	var vocabulary rule.Vocabulary
+	baseline, err := fileedit.Edit(m.Baseline, func(text []byte) ([]byte, error) { return m.extend(text, &vocabulary) })
 	if err != nil {
 		return err
 	}
-	b, err := readBook(m.Holder, words, readRule)
+	b, err := readBook(m.Holder, vocabulary, readRule)
 	if err != nil {
 		return err
 	}
@@ -68,11 +68,11 @@ func (m TrialMatter) Draft(now time.Time) error {
 }
 
 // extend adds the matter's codes to the text of a baseline, and sets words to the result.
-func (m TrialMatter) extend(text []byte, words *rule.Vocabulary) ([]byte, error) {
+func (m TrialMatter) extend(text []byte, vocabulary *rule.Vocabulary) ([]byte, error) {
 	d := m.Definition
 	var parsed governance.RuleBook
 	change, err := m.Standing.NewBaseline(text)
-	m.Standing.Rules = &governance.RuleStanding{Baseline: change.Content}
+	m.Standing.Rules = &governance.RuleSnapshot{Baseline: change.Content}
 	err = cmp.Or(err, parsed.LoadBaseline(m.Holder.Department, m.Standing))
 	base := parsed.Baseline
 	add := func(key string, list *[]policy.Term, code string, title matter.Text) {
@@ -95,18 +95,18 @@ func (m TrialMatter) extend(text []byte, words *rule.Vocabulary) ([]byte, error)
 			text, err = fileedit.Set(text, []string{"bases"}, fileedit.Sorted(base.Bases))
 		}
 	}
-	*words = parsed.Words.WithBaseline(base)
+	*vocabulary = parsed.Vocabulary.WithBaseline(base)
 	return text, err
 }
 
 // open offers what a need asks for in the text of the catalogue, and permits it in the book.
 func (m TrialMatter) open(b book, text []byte, n matter.Need, now time.Time) (_ []byte, err error) {
-	i := slices.IndexFunc(b.words.Items, func(c exchange.CatalogueItem) bool { return c.Item == n.Item })
+	i := slices.IndexFunc(b.vocabulary.Items, func(c exchange.CatalogueItem) bool { return c.Item == n.Item })
 	if i < 0 {
 		return nil, exchange.Errorf("need %s: there is no item %s; run xinqiao item add %s --config %s --file FILE",
 			n.ID, n.Item, n.Item, host.ConfigFile(m.Holder))
 	}
-	item, changed := &b.words.Items[i], false
+	item, changed := &b.vocabulary.Items[i], false
 	requester, purpose := m.Definition.Obtainer(n)
 	if c := item.Conditions; c != nil && !slices.Contains(c.Purposes, purpose) {
 		c.Purposes, changed = append(c.Purposes, purpose), true

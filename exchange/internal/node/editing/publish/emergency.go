@@ -22,7 +22,7 @@ func (p *Publisher) ReviewSigned(ctx context.Context, a governance.ReviewAct,
 	commitment gm.Digest) (authority.Emergency, error) {
 	var change ledger.FactChange
 	err := p.confirmRefusal(ctx, authority.ErrReview, func() error {
-		s, err := p.wholeStanding(ctx)
+		s, err := p.wholeSnapshot(ctx)
 		if err != nil {
 			return err
 		}

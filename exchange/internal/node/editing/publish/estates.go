@@ -6,18 +6,18 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/ledger"
 	"xinqiao/policy/matter"
 	"xinqiao/policy/matter/matterfile"
 	"xinqiao/policy/rule"
 )
 
-// estateStanding is Standing with what successions need: every department's catalogue, grants and estate, including
+// estateSnapshot is Snapshot with what successions need: every department's catalogue, grants and estate, including
 // those of withdrawn members.
-func (p *Publisher) estateStanding(ctx context.Context) (governance.Standing, error) {
-	s, err := p.catalogueStanding(ctx)
+func (p *Publisher) estateSnapshot(ctx context.Context) (governance.Snapshot, error) {
+	s, err := p.catalogueSnapshot(ctx)
 	if err != nil {
 		return s, err
 	}
@@ -26,7 +26,7 @@ func (p *Publisher) estateStanding(ctx context.Context) (governance.Standing, er
 		return s, err
 	}
 	s.Shares = &shares
-	own, err := p.RuleStanding(ctx) // for the baseline, by which rules are drafted
+	own, err := p.RuleSnapshot(ctx) // for the baseline, by which rules are drafted
 	if err != nil {
 		return s, err
 	}
@@ -58,14 +58,14 @@ func (p *Publisher) estateStanding(ctx context.Context) (governance.Standing, er
 }
 
 // estate also returns the items of a withdrawn member, which no catalogue lists any more.
-func (p *Publisher) estate(ctx context.Context, m governance.StandingMember) (
-	e governance.Estate, withdrawn []grounds.Listed, err error) {
+func (p *Publisher) estate(ctx context.Context, m governance.SnapshotMember) (
+	e governance.Estate, withdrawn []decision.Listed, err error) {
 	if err := p.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		if f := v.Fact(ledger.FactSuccession, string(m.Department)); f != nil {
 			e = governance.Estate{Version: f.Version, Serial: f.Serial, Moved: f.Time}
 		}
 		if !m.Active {
-			withdrawn = p.services.Party.Reader.Holdings(v, m.Department).Items
+			withdrawn = p.services.Member.Reader.Holdings(v, m.Department).Items
 		}
 		return nil
 	}); err != nil || m.Active && e.Version == 0 && m.Department != p.host.Config.Department {
@@ -105,11 +105,11 @@ func (p *Publisher) publishedTexts(ctx context.Context, dept exchange.Dept, kind
 	if err != nil {
 		return nil, err
 	}
-	terms, err := grounds.BundleTerms(p.host.Ledger.Origin(), f, member, time.Unix(f.NotBefore, 0))
+	terms, err := decision.BundleTerms(p.host.Ledger.Origin(), f, member, time.Unix(f.NotBefore, 0))
 	if err != nil {
 		return nil, err
 	}
-	signed, err := grounds.SignedBundle(p.host.Ledger.PartSource(), f)
+	signed, err := decision.SignedBundle(p.host.Ledger.PartSource(), f)
 	if err == nil {
 		err = signed.Check(p.host.ID.Engine, terms)
 	}

@@ -53,7 +53,7 @@ type Publisher struct {
 // New returns a publisher for the catalogue items that s was opened with, and loads the signed roster.
 func New(h *host.Host, c *cluster.Cluster, services broker.Services, s *sources.Set, db *records.DB,
 	items []exchange.CatalogueItem) *Publisher {
-	p := &Publisher{host: h, cluster: c, services: services, sources: s, matters: definition.New(services.Party),
+	p := &Publisher{host: h, cluster: c, services: services, sources: s, matters: definition.New(services.Member),
 		inForce: items}
 	p.Withdrawals = &Withdrawals{host: h,
 		table: records.NewTable[offered](db, "restore", records.Indefinite, records.Kept)}

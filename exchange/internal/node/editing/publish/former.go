@@ -6,8 +6,8 @@ import (
 	"slices"
 	"sync"
 
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/ledger"
@@ -70,7 +70,7 @@ func (h *formerProvisions) advance(kind rule.Kind, known provisions, newest *led
 	var later map[string][]byte
 	// The known version is read again, because its tickets may have been missing.
 	err := host.EachVersion(h.host.Ledger, newest, max(known.Version, 1)-1, func(f *ledger.Fact) error {
-		bundle, _ := grounds.SignedBundle(h.host.Ledger.PartSource(), f) // a malformed one has had no effect
+		bundle, _ := decision.SignedBundle(h.host.Ledger.PartSource(), f) // a malformed one has had no effect
 		unread := maps.Clone(bundle.Files)
 		maps.DeleteFunc(unread, func(name string, text []byte) bool { return bytes.Equal(text, later[name]) })
 		later = bundle.Files

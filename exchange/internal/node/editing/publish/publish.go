@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/ledger"
 	"xinqiao/ledger/parts"
@@ -96,14 +96,14 @@ func (p *Publisher) signedChange(ctx context.Context, kind rule.Kind) (*publicat
 	if err != nil || inForce {
 		return nil, m.Version, err
 	}
-	standing, err := p.RuleStanding(ctx)
+	snapshot, err := p.RuleSnapshot(ctx)
 	if err != nil {
 		return nil, m.Version, err
 	}
-	if governance.Forked(p.host.Config.Rules, kind, standing) {
+	if governance.Forked(p.host.Config.Rules, kind, snapshot) {
 		return nil, m.Version, governance.ErrForked
 	}
-	return next, m.Version, p.checkBundle(ctx, signed, terms, standing)
+	return next, m.Version, p.checkBundle(ctx, signed, terms, snapshot)
 }
 
 // placeOnLedger sets the version that a bundle's change replaces, and returns the terms that it must meet now.
@@ -119,7 +119,7 @@ func (p *Publisher) placeOnLedger(
 		c.Replaces = old.Ref().Version
 		next := &ledger.Fact{Type: c.Type, Key: c.Key, Serial: c.Serial, NotBefore: c.NotBefore, NotAfter: c.NotAfter,
 			Time: v.Now()}
-		terms, err = grounds.BundleTerms(p.host.Ledger.Origin(), next, v.Fact(ledger.FactMember, c.Key), v.Now())
+		terms, err = decision.BundleTerms(p.host.Ledger.Origin(), next, v.Fact(ledger.FactMember, c.Key), v.Now())
 		return err
 	})
 	return terms, inForce, err
@@ -127,13 +127,13 @@ func (p *Publisher) placeOnLedger(
 
 // checkBundle refuses a bundle that is not properly signed, or whose changes do not compile. Matters have a review.
 func (p *Publisher) checkBundle(
-	ctx context.Context, signed rule.Signed, terms rule.Terms, standing governance.Standing,
+	ctx context.Context, signed rule.Signed, terms rule.Terms, snapshot governance.Snapshot,
 ) error {
-	words, err := p.services.Party.Words(ctx)
+	vocabulary, err := p.services.Member.RuleVocabulary(ctx)
 	if err != nil {
 		return err
 	}
-	words.Published = true // another's catalogue may not be there yet
+	vocabulary.Published = true // another's catalogue may not be there yet
 	if err := signed.Check(p.host.ID.Engine, terms); err != nil || terms.Kind == rule.KindMatters {
 		return err
 	}
@@ -144,7 +144,7 @@ func (p *Publisher) checkBundle(
 		_, err := authority.DecodeRoster(signed.Files[rule.RosterFile])
 		return err
 	}
-	_, err = rule.ParsePublished(terms.Publisher, signed.Files, p.KeptRules(standing, signed.Files), words)
+	_, err = rule.ParsePublished(terms.Publisher, signed.Files, p.KeptRules(snapshot, signed.Files), vocabulary)
 	return err
 }
 

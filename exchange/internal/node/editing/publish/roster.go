@@ -38,7 +38,7 @@ func (p *Publisher) PublishRoster(ctx context.Context) ([]admin.Published, error
 	if _, err := governance.SignedTickets(p.host.ID.Engine, p.host.Config.Rules); err != nil {
 		return nil, err
 	}
-	if err := p.suspendAgain(ctx); err != nil {
+	if err := p.repeatSuspensions(ctx); err != nil {
 		return nil, err
 	}
 	list, err := p.publishBundles(ctx, rule.KindRoster)
@@ -64,17 +64,17 @@ func (p *Publisher) Suspend(ctx context.Context, who admin.Suspension) ([]exchan
 	})
 }
 
-// suspendAgain strikes the new tickets of suspended people from a roster that waits for publication, unless it
+// repeatSuspensions strikes the new tickets of suspended people from a roster that waits for publication, unless it
 // reinstates them. Its signers may not have known of the suspension, and another role or key gives another digest.
-func (p *Publisher) suspendAgain(ctx context.Context) error {
+func (p *Publisher) repeatSuspensions(ctx context.Context) error {
 	if change, _, err := p.signedChange(ctx, rule.KindRoster); change == nil || err != nil {
 		return err
 	}
-	standing, err := p.RuleStanding(ctx)
+	snapshot, err := p.RuleSnapshot(ctx)
 	if err != nil {
 		return err
 	}
-	staff, err := governance.ReadStaff(p.host.ID.Engine, p.host.Config.Rules, standing)
+	staff, err := governance.ReadStaff(p.host.ID.Engine, p.host.Config.Rules, snapshot)
 	if err != nil {
 		return err
 	}

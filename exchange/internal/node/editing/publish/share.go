@@ -14,14 +14,14 @@ import (
 	"xinqiao/policy/authority"
 )
 
-// Shares returns the standing of share requests as this node has verified it. What
+// Shares returns the snapshot of share requests as this node has verified it. What
 // the facts hold is taken apart outside the view, which others wait for.
-func (p *Publisher) Shares(ctx context.Context) (governance.ShareStanding, error) {
+func (p *Publisher) Shares(ctx context.Context) (governance.ShareSnapshot, error) {
 	return p.shares(ctx, func(*ledger.Fact) bool { return false })
 }
 
 // OwnShares is Shares without most facts of other departments, which are slow to decode in a large exchange.
-func (p *Publisher) OwnShares(ctx context.Context) (governance.ShareStanding, error) {
+func (p *Publisher) OwnShares(ctx context.Context) (governance.ShareSnapshot, error) {
 	self := p.host.Config.Department
 	return p.shares(ctx, func(f *ledger.Fact) bool {
 		// A request's content names its parties, whatever the header says.
@@ -31,29 +31,30 @@ func (p *Publisher) OwnShares(ctx context.Context) (governance.ShareStanding, er
 
 // WatchedShares is Shares without the grants of other providers that no step is about. Those have no deadline, and
 // this department cannot withdraw them. A city has thousands, which are too slow to decode every minute.
-func (p *Publisher) WatchedShares(ctx context.Context) (governance.ShareStanding, error) {
+func (p *Publisher) WatchedShares(ctx context.Context) (governance.ShareSnapshot, error) {
 	self := p.host.Config.Department
 	return p.shares(ctx, func(f *ledger.Fact) bool { return f.Type == ledger.FactGrant && f.Provider != self })
 }
 
 // RulesOf returns a department's rules in force.
 func (p *Publisher) RulesOf(ctx context.Context, dept exchange.Dept) (rules []policy.Rule, err error) {
-	reader := p.services.Party.Reader
+	reader := p.services.Member.Reader
 	err = p.host.Ledger.Read(ctx, func(v *ledger.View) error {
-		words, err := reader.Words(v)
-		bundle, _ := reader.Bundle(v, v.Fact(ledger.FactRules, string(dept)), words) // a broken one permits nothing
+		vocabulary, err := reader.Vocabulary(v)
+		bundle, _ := reader.Bundle(v, v.Fact(ledger.FactRules, string(dept)),
+			vocabulary) // a broken one permits nothing
 		rules = bundle.Rules
 		return err
 	})
 	return rules, err
 }
 
-func (p *Publisher) shares(ctx context.Context, skip func(*ledger.Fact) bool) (s governance.ShareStanding, err error) {
-	items, err := p.services.Party.Catalogue(ctx)
+func (p *Publisher) shares(ctx context.Context, skip func(*ledger.Fact) bool) (s governance.ShareSnapshot, err error) {
+	items, err := p.services.Member.Catalogue(ctx)
 	if err != nil {
 		return s, err
 	}
-	base, err := p.services.Party.Baseline(ctx)
+	base, err := p.services.Member.Baseline(ctx)
 	if err != nil {
 		return s, err
 	}
@@ -86,7 +87,7 @@ func (p *Publisher) WithdrawEndedGrants(ctx context.Context) error {
 
 // tidy withdraws the grants of this department whose request has been suspended or ended.
 // The step that said so may have come while the grant was being made.
-func (p *Publisher) tidy(ctx context.Context, s governance.ShareStanding) error {
+func (p *Publisher) tidy(ctx context.Context, s governance.ShareSnapshot) error {
 	changes, err := s.DueWithdrawals(p.host.Config.Department)
 	for _, c := range changes {
 		if err := p.host.AppendFact(ctx, &c); err != nil {
@@ -164,12 +165,12 @@ func (p *Publisher) listed(ctx context.Context, wanted *governance.CharterGrant)
 	if wanted == nil {
 		return nil
 	}
-	items, err := p.services.Party.Catalogue(ctx)
+	items, err := p.services.Member.Catalogue(ctx)
 	if err != nil {
 		return err
 	}
 	if !slices.ContainsFunc(items, func(c exchange.CatalogueItem) bool { return c.Holder == wanted.Provider && c.Item == wanted.Item }) {
-		s, err := p.cluster.Standing(ctx)
+		s, err := p.cluster.Snapshot(ctx)
 		if to := s.Successions.Holder(wanted.Provider, wanted.Item); err == nil && to != wanted.Provider {
 			return fmt.Errorf("%w: %s has moved to %s: send the request there", authority.ErrStep, wanted.Item, to)
 		}

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
@@ -30,10 +30,10 @@ type shareStep struct {
 	grant  string           // the key of the grant that the step is about, if nobody applied for it
 }
 
-// complete adds the grants and steps to a standing, except those to skip. A step that stays keeps the grant that it is
+// complete adds the grants and steps to a snapshot, except those to skip. A step that stays keeps the grant that it is
 // about. open has the items without conditions.
-func (c *shareSteps) complete(ctx context.Context, l *ledger.Ledger, s governance.ShareStanding, open map[heldItem]bool,
-	skip func(*ledger.Fact) bool) (governance.ShareStanding, error) {
+func (c *shareSteps) complete(ctx context.Context, l *ledger.Ledger, s governance.ShareSnapshot, open map[heldItem]bool,
+	skip func(*ledger.Fact) bool) (governance.ShareSnapshot, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for f, err := range l.After(ctx, ledger.Selection{Type: ledger.FactStep}, c.version) {
@@ -47,7 +47,7 @@ func (c *shareSteps) complete(ctx context.Context, l *ledger.Ledger, s governanc
 			return s, err
 		}
 	}
-	s, _, err := c.standing(ctx, l, s, open, skip)
+	s, _, err := c.snapshot(ctx, l, s, open, skip)
 	return s, err
 }
 
@@ -73,9 +73,9 @@ func (c *shareSteps) add(ctx context.Context, l *ledger.Ledger, f *ledger.Fact) 
 }
 
 // compact drops the steps that need not be listed any more.
-func (c *shareSteps) compact(ctx context.Context, l *ledger.Ledger, s governance.ShareStanding,
+func (c *shareSteps) compact(ctx context.Context, l *ledger.Ledger, s governance.ShareSnapshot,
 	open map[heldItem]bool) error {
-	s, now, err := c.standing(ctx, l, s, open, func(*ledger.Fact) bool { return false })
+	s, now, err := c.snapshot(ctx, l, s, open, func(*ledger.Fact) bool { return false })
 	if err != nil {
 		return err
 	}
@@ -94,8 +94,8 @@ func (c *shareSteps) compact(ctx context.Context, l *ledger.Ledger, s governance
 	return nil
 }
 
-func (c *shareSteps) standing(ctx context.Context, l *ledger.Ledger, s governance.ShareStanding, open map[heldItem]bool,
-	skip func(*ledger.Fact) bool) (_ governance.ShareStanding, now time.Time, err error) {
+func (c *shareSteps) snapshot(ctx context.Context, l *ledger.Ledger, s governance.ShareSnapshot, open map[heldItem]bool,
+	skip func(*ledger.Fact) bool) (_ governance.ShareSnapshot, now time.Time, err error) {
 	steps := slices.DeleteFunc(slices.Clone(c.steps), func(step shareStep) bool { return skip(step.fact) })
 	var grants, ofSteps []*ledger.Fact
 	err = l.Read(ctx, func(v *ledger.View) error {
@@ -115,13 +115,13 @@ func (c *shareSteps) standing(ctx context.Context, l *ledger.Ledger, s governanc
 	slices.SortFunc(grants, func(a, b *ledger.Fact) int { return strings.Compare(a.Key, b.Key) })
 	grants = slices.CompactFunc(grants, func(a, b *ledger.Fact) bool { return a.Key == b.Key })
 	for _, f := range grants {
-		if _, ok := grounds.GrantOf(f); ok {
-			s.Grants = append(s.Grants, governance.StandingGrant{Content: f.Content, By: f.Author,
+		if _, ok := decision.GrantOf(f); ok {
+			s.Grants = append(s.Grants, governance.SnapshotGrant{Content: f.Content, By: f.Author,
 				Active: f.Active && (f.NotAfter == 0 || now.Unix() < f.NotAfter)})
 		}
 	}
 	for _, step := range steps {
-		s.Steps = append(s.Steps, governance.StandingStep{Content: step.fact.Content, By: step.fact.Author,
+		s.Steps = append(s.Steps, governance.SnapshotStep{Content: step.fact.Content, By: step.fact.Author,
 			At: step.fact.Time, Unconditional: step.wanted != nil && unconditional(*step.wanted, open)})
 	}
 	return s, now, nil

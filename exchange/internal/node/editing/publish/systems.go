@@ -28,9 +28,9 @@ func (p *Publisher) checkSystems(signed rule.Signed) error {
 	return err
 }
 
-// signerStanding is RuleStanding with the systems to be signed. A fault in those keeps nobody from signing rules.
-func (p *Publisher) signerStanding(ctx context.Context) (governance.Standing, error) {
-	s, err := p.RuleStanding(ctx)
+// signerSnapshot is RuleSnapshot with the systems to be signed. A fault in those keeps nobody from signing rules.
+func (p *Publisher) signerSnapshot(ctx context.Context) (governance.Snapshot, error) {
+	s, err := p.RuleSnapshot(ctx)
 	if err != nil {
 		return s, err
 	}

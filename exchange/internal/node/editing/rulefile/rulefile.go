@@ -56,7 +56,8 @@ func Default(item exchange.CatalogueItem, from, to time.Time) policy.Rule {
 
 // Rewrite makes the text of the rule was say r instead, and touches only the settings that differ. Without a text, it
 // writes a new file, in which the fields have the given order.
-func Rewrite(text []byte, was, r policy.Rule, words rule.Vocabulary, order ...exchange.Field) (_ []byte, err error) {
+func Rewrite(text []byte, was, r policy.Rule, vocabulary rule.Vocabulary, order ...exchange.Field) (_ []byte,
+	err error) {
 	if text == nil {
 		var fields string
 		for _, name := range order {
@@ -81,7 +82,7 @@ func Rewrite(text []byte, was, r policy.Rule, words rule.Vocabulary, order ...ex
 	if text, err = rewriteRecipients(text, was.To, r.To); err != nil {
 		return nil, err
 	}
-	return repairExamples(text, r, words)
+	return repairExamples(text, r, vocabulary)
 }
 
 // settings returns a rule's values in YAML, by their paths. It omits those that the rule does not have.
@@ -157,10 +158,10 @@ func rewriteRecipients(text []byte, was, now []policy.Recipient) ([]byte, error)
 }
 
 // repairExamples removes the examples that a rule contradicts, and adds the standard ones if too few are left.
-func repairExamples(text []byte, r policy.Rule, words rule.Vocabulary) ([]byte, error) {
-	for spare := examples(r, words); ; {
+func repairExamples(text []byte, r policy.Rule, vocabulary rule.Vocabulary) ([]byte, error) {
+	for spare := examples(r, vocabulary); ; {
 		// The parser miscounts the lines after a comment that ends in CRLF.
-		_, invalid := rule.ParseRule(r.ID, bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), words)
+		_, invalid := rule.ParseRule(r.ID, bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), vocabulary)
 		first, ok := errors.AsType[*rule.Error](invalid)
 		if !ok {
 			return text, invalid
@@ -185,7 +186,7 @@ func repairExamples(text []byte, r policy.Rule, words rule.Vocabulary) ([]byte, 
 
 // examples returns the two permitted and three denied requests that every rule needs, and one each for a department
 // and a field that the rule leaves out.
-func examples(r policy.Rule, words rule.Vocabulary) (list []fileedit.Mapping) {
+func examples(r policy.Rule, vocabulary rule.Vocabulary) (list []fileedit.Mapping) {
 	var views, closed fileedit.Mapping
 	for _, field := range slices.Sorted(maps.Keys(r.Fields)) {
 		if len(r.Fields[field]) > 0 {
@@ -203,7 +204,7 @@ func examples(r policy.Rule, words rule.Vocabulary) (list []fileedit.Mapping) {
 	add("deny", "at", day(r.NotAfter), "rule_expired")
 	add("deny", "authority", "withdrawn", "withdrawn")
 	add("deny", "grant", "missing", "no_grant")
-	for _, dept := range words.Depts {
+	for _, dept := range vocabulary.Depts {
 		named := func(to policy.Recipient) bool { return string(to.Dept) == dept.Code }
 		if dept.Code != string(r.Provider) && !slices.ContainsFunc(r.To, named) {
 			add("deny", "dept", dept.Code, "no_rule")

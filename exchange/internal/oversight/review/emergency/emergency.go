@@ -11,7 +11,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/oversight/review"
 	"xinqiao/exchange/internal/oversight/signing"
@@ -20,8 +20,8 @@ import (
 	"xinqiao/policy/authority"
 )
 
-// MaxReason limits the reason of a review, in characters, to what fits the ledger in any script.
-const MaxReason = 500
+// maxReason limits the reason of a review, in characters, to what fits the ledger in any script.
+const maxReason = 500
 
 const publishWithin = 15 * time.Second
 
@@ -36,7 +36,7 @@ const (
 
 // Config connects a Desk to its node. Every field is required.
 type Config struct {
-	Party    *party.Party
+	Member   *local.Member
 	Consents *consent.Manager
 	DB       *records.DB
 	// Search searches the ledger and audits the read.
@@ -54,13 +54,13 @@ type Config struct {
 // A Desk serves one department's officers and answers other departments. It is safe for concurrent use.
 type Desk struct {
 	cfg      Config
-	party    *party.Party
+	member   *local.Member
 	openings records.Table[review.Opening] // by openingKey
 }
 
 // New returns a Desk and declares its table. A signed review has no personal data, and lasts as long as the ledger.
 func New(cfg Config) *Desk {
-	return &Desk{cfg: cfg, party: cfg.Party,
+	return &Desk{cfg: cfg, member: cfg.Member,
 		openings: records.NewTable[review.Opening](cfg.DB, "statement", records.Indefinite, records.Kept)}
 }
 
@@ -88,7 +88,7 @@ func (d *Desk) List(ctx context.Context) ([]Status, error) {
 }
 
 func (d *Desk) members(ctx context.Context) (members []exchange.Dept, err error) {
-	err = d.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	err = d.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		members = nil
 		for _, f := range v.All(ledger.FactMember) {
 			if f.Active {
@@ -102,7 +102,7 @@ func (d *Desk) members(ctx context.Context) (members []exchange.Dept, err error)
 
 // refusal names the reason for which Emergency.Take would not count a verdict of this department.
 func (d *Desk) refusal(e authority.Emergency, verdict authority.Verdict, members []exchange.Dept) review.Refusal {
-	self := d.party.Self
+	self := d.member.Self
 	counts := func(e authority.Emergency, at time.Time) bool {
 		r := authority.Review{Emergency: e.ID, Verdict: verdict}
 		_, err := e.Take(authority.Reviewed{Review: r, By: self, At: at}, members)
@@ -111,7 +111,7 @@ func (d *Desk) refusal(e authority.Emergency, verdict authority.Verdict, members
 	switch {
 	case verdict == authority.Unjustified && slices.Contains(e.Doubts, self):
 		return ErrReviewed
-	case counts(e, d.party.Clock()):
+	case counts(e, d.member.Clock()):
 		return ""
 	case self == e.Grantee:
 		return ErrGrantee
@@ -164,14 +164,14 @@ func (d *Desk) check(ctx context.Context, a Act) (Status, Act, error) {
 	if refusal != "" {
 		return s, a, refusal
 	}
-	if a.Text, err = review.CleanText(a.Text, MaxReason); errors.Is(err, review.ErrLongText) {
+	if a.Text, err = review.CleanText(a.Text, maxReason); errors.Is(err, review.ErrLongText) {
 		err = ErrReason
 	}
 	return s, a, err
 }
 
 func (d *Desk) statement(e authority.Emergency, a Act) signing.Statement {
-	return review.NewStatement(d.party, "emergency-review",
+	return review.NewStatement(d.member, "emergency-review",
 		signing.Field{Name: "emergency", Value: e.ID},
 		signing.Field{Name: "requester", Value: string(e.Grantee)},
 		signing.Field{Name: "holder", Value: string(e.Provider)},
@@ -194,8 +194,8 @@ func (d *Desk) Sign(ctx context.Context, a Act, signed signing.Signed) error {
 		return review.ErrStale
 	}
 	// The opening is stored first, so that the ledger never commits to something that nobody can open.
-	opening := review.Opening{Salt: party.Nonce(), Signed: []signing.Signed{signed}}
-	commitment := opening.Commitment(d.party.Engine)
+	opening := review.Opening{Salt: local.Nonce(), Signed: []signing.Signed{signed}}
+	commitment := opening.Commitment(d.member.Engine)
 	if err := d.openings.Put(openingKey(commitment), opening); err != nil {
 		return err
 	}
@@ -204,5 +204,5 @@ func (d *Desk) Sign(ctx context.Context, a Act, signed signing.Signed) error {
 	if err = d.cfg.Publish(ctx, a, commitment); errors.Is(err, authority.ErrReview) {
 		return ErrReviewed
 	}
-	return party.LedgerError("review an emergency", err)
+	return local.LedgerError("review an emergency", err)
 }

@@ -5,7 +5,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
@@ -51,12 +51,12 @@ func (d *Desk) Emergency(ctx context.Context, from exchange.Dept, raw []byte) ([
 		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op,
 			Msg: "cannot decode the request for an emergency's summary", Err: err}
 	}
-	if err := d.party.Sync(ctx); err != nil {
+	if err := d.member.Sync(ctx); err != nil {
 		return nil, err
 	}
 	s, err := d.status(ctx, q.Emergency)
 	// NotFound would tell the caller that this node is too old for the route.
-	if exchange.Is(err, exchange.NotFound) || err == nil && s.Provider != d.party.Self && s.Grantee != d.party.Self {
+	if exchange.Is(err, exchange.NotFound) || err == nil && s.Provider != d.member.Self && s.Grantee != d.member.Self {
 		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op,
 			Msg: "this department is not a party to such an emergency", Hint: "retry if it was just declared"}
 	} else if err != nil {
@@ -101,15 +101,15 @@ func (d *Desk) summarise(ctx context.Context, sight exchange.Sight, by string, e
 
 // basisOf returns the legal basis in the signed request of an access, or the zero record if the request is gone.
 func (d *Desk) basisOf(row exchange.LedgerRow) (none authority.Record, err error) {
-	_, entry, err := d.party.EntryAt(row.Index)
+	_, entry, err := d.member.EntryAt(row.Index)
 	if err != nil {
 		return none, err
 	}
-	body, gap, err := d.party.BodyOf(entry)
+	body, gap, err := d.member.BodyOf(entry)
 	if err != nil || gap != "" || len(body.Request) == 0 {
 		return none, err
 	}
-	q, err := party.ReadUnverified(body.Request)
+	q, err := local.ReadUnverified(body.Request)
 	if err != nil || q.Authority == nil {
 		return none, err
 	}

@@ -52,9 +52,9 @@ func (d *Desk) View(ctx context.Context, officer, id string) (v View, err error)
 	}
 	// The provider comes before the department under review, which is asked only if the provider cannot tell.
 	parties := []exchange.Dept{v.Provider, v.Grantee}
-	if d.party.Self == v.Grantee {
+	if d.member.Self == v.Grantee {
 		parties = parties[1:]
-	} else if d.party.Self != v.Provider {
+	} else if d.member.Self != v.Provider {
 		if err := d.cfg.Audit(ctx, exchange.Viewing{Action: "show", Entries: int(v.Reads), Sight: exchange.ByOfficer,
 			By: officer, For: map[string]string{"authority": id}}); err != nil {
 			return v, err
@@ -62,12 +62,12 @@ func (d *Desk) View(ctx context.Context, officer, id string) (v View, err error)
 	}
 	for _, dept := range parties {
 		var s summary
-		if dept == d.party.Self {
+		if dept == d.member.Self {
 			if s, err = d.summarise(ctx, exchange.ByOfficer, officer, v.Emergency); err != nil {
 				return v, err
 			}
 		} else if s, err = d.fetch(ctx, dept, id); err != nil {
-			d.party.Log.Warn("failed to fetch the summary of an emergency", "emergency", id, "from", dept, "err", err)
+			d.member.Log.Warn("failed to fetch the summary of an emergency", "emergency", id, "from", dept, "err", err)
 			v.Gaps = append(v.Gaps, dept)
 			continue
 		}
@@ -84,7 +84,7 @@ func (d *Desk) View(ctx context.Context, officer, id string) (v View, err error)
 }
 
 func (d *Desk) nameMatter(ctx context.Context, v *View) error {
-	base, err := d.party.Baseline(ctx)
+	base, err := d.member.Baseline(ctx)
 	if err != nil || base == nil {
 		return err
 	}
@@ -122,7 +122,7 @@ func (d *Desk) findings(ctx context.Context, e authority.Emergency) (list []Find
 		return nil, err
 	}
 	var facts []*ledger.Fact
-	if err := d.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	if err := d.member.Ledger.Read(ctx, func(v *ledger.View) error {
 		facts = slices.Clone(v.Pair(ledger.FactReview, e.Provider, e.Grantee))
 		return nil
 	}); err != nil {
@@ -141,9 +141,9 @@ func (d *Desk) findings(ctx context.Context, e authority.Emergency) (list []Find
 			continue
 		}
 		opening, kept, err := d.openings.Get(openingKey(f.Commitment))
-		if err == nil && kept && f.Author == d.party.Self {
+		if err == nil && kept && f.Author == d.member.Self {
 			found.Signer = opening.Signed[0].Signer
-			found.Verified, err = opening.Proves(ctx, d.party, f.Commitment,
+			found.Verified, err = opening.Proves(ctx, d.member, f.Commitment,
 				d.statement(e, Act{e.ID, r.Verdict, r.Text}))
 		}
 		if err != nil {

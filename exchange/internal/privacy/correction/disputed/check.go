@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/records"
 )
@@ -18,7 +18,7 @@ const reviewEvery = 10 * time.Minute
 
 // Withholds reports whether a permitted request depends on a field that is still disputed. Call it before reading the
 // source for the request: otherwise a change in between would release the old value.
-func (f *Fields) Withholds(ctx context.Context, item exchange.CatalogueItem, req *grounds.Request) (bool, error) {
+func (f *Fields) Withholds(ctx context.Context, item exchange.CatalogueItem, req *decision.Request) (bool, error) {
 	keys, err := f.keysOf(item.Item, req.Subject)
 	if err != nil {
 		return false, err
@@ -81,7 +81,7 @@ func (q *Query) identify(key []byte, item exchange.CatalogueItem, s exchange.Sub
 }
 
 // affects reports whether the response to a request depends on the disputed field.
-func (q *Query) affects(item exchange.CatalogueItem, req *grounds.Request) bool {
+func (q *Query) affects(item exchange.CatalogueItem, req *decision.Request) bool {
 	if slices.ContainsFunc(item.Params, func(p exchange.Param) bool { return p.Field == q.Field }) {
 		return true // the row may belong to any period
 	}
@@ -144,7 +144,7 @@ func (f *Fields) Run(ctx context.Context) {
 		case <-jobs.Tick(reviewEvery):
 		}
 		if err := f.Review(ctx); err != nil && ctx.Err() == nil {
-			f.party.Log.Warn("failed to review the withheld fields", "err", err)
+			f.member.Log.Warn("failed to review the withheld fields", "err", err)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/lifecycle"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -47,7 +47,7 @@ type Case struct {
 
 // Fields is a holder's withheld fields. It is safe for concurrent use.
 type Fields struct {
-	party  *party.Party
+	member *local.Member
 	source Source
 	cases  records.Table[Case]
 	ended  records.Unencrypted[struct{}] // by correction ID, so that no case is opened twice
@@ -55,14 +55,14 @@ type Fields struct {
 }
 
 // New declares the tables.
-func New(p *party.Party, source Source) *Fields {
-	return &Fields{party: p, source: source, wake: make(chan struct{}, 1),
+func New(p *local.Member, source Source) *Fields {
+	return &Fields{member: p, source: source, wake: make(chan struct{}, 1),
 		cases: records.NewTable[Case](p.DB, "disputed", records.UntilDone, records.Emptied),
 		ended: records.NewPlain(p.DB, "undisputed", records.Empty(), records.Indefinite, records.Kept)}
 }
 
 func (f *Fields) subjectTag(item exchange.Item, s exchange.Subject) ([]byte, error) {
-	tag, err := f.party.Keys.LocalTag("disputed", []byte(string(item)+"\x00"+party.SubjectKey(s)))
+	tag, err := f.member.Keys.LocalTag("disputed", []byte(string(item)+"\x00"+local.SubjectKey(s)))
 	return tag[:tagSize], err
 }
 
@@ -90,7 +90,7 @@ func (f *Fields) Open(ctx context.Context, id ledger.ID, c Case) error {
 	case ok && c.Wrong == nil:
 		c.Wrong = &now.Snapshot
 	}
-	if err := f.party.Mark(ctx, markOf(openTopic, key)); err != nil {
+	if err := f.member.Mark(ctx, markOf(openTopic, key)); err != nil {
 		return err
 	}
 	return f.open(key, c)
@@ -121,7 +121,7 @@ func (f *Fields) open(key []byte, c Case) error {
 }
 
 func (f *Fields) lock(key []byte) (unlock func()) {
-	return f.party.DB.Lock("disputed\x00" + string(key))
+	return f.member.DB.Lock("disputed\x00" + string(key))
 }
 
 // update changes a case, unless it has ended.
@@ -137,7 +137,7 @@ func (f *Fields) update(key []byte, change func(*Case)) error {
 
 // end serves the field again. The mark keeps a restore from withholding it once more.
 func (f *Fields) end(ctx context.Context, key []byte) error {
-	if err := f.party.Mark(ctx, markOf(endTopic, key)); err != nil {
+	if err := f.member.Mark(ctx, markOf(endTopic, key)); err != nil {
 		return err
 	}
 	return f.forget(key)
@@ -145,7 +145,7 @@ func (f *Fields) end(ctx context.Context, key []byte) error {
 
 func (f *Fields) forget(key []byte) error {
 	defer f.lock(key)()
-	return f.party.DB.Commit(f.cases.Unset(key), f.ended.Set(key[idAt:], struct{}{}))
+	return f.member.DB.Commit(f.cases.Unset(key), f.ended.Set(key[idAt:], struct{}{}))
 }
 
 // each calls fn for every open case, and continues past a failure.
@@ -166,7 +166,7 @@ func (f *Fields) each(fn func(key []byte, c Case) error) error {
 func (f *Fields) List() (list []exchange.Withheld, err error) {
 	err = f.each(func(key []byte, c Case) error {
 		w := exchange.Withheld{ID: idOf(key).String(), Kind: exchange.WithheldCorrection, Item: c.Query.Item,
-			Field: c.Query.Field, Proposed: c.Proposed, Since: party.FromMillis(c.Since)}
+			Field: c.Query.Field, Proposed: c.Proposed, Since: local.FromMillis(c.Since)}
 		if c.Query.Subject.ID != "" {
 			w.Subject = &c.Query.Subject
 		}

@@ -6,7 +6,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/material"
 )
 
@@ -87,7 +87,7 @@ func TestWhichRequestsAreAffected(t *testing.T) {
 		"the field selects the rows": {"month", sum, later, "", true},
 	} {
 		q := Query{Field: c.field, Params: exchange.Params{"months": disputed}}
-		req := grounds.Request{Views: []exchange.View{c.view}, Params: exchange.Params{"months": c.months},
+		req := decision.Request{Views: []exchange.View{c.view}, Params: exchange.Params{"months": c.months},
 			SubjectName: c.name}
 		if got := q.affects(contributions(), &req); got != c.want {
 			t.Errorf("%s: %t", name, got)

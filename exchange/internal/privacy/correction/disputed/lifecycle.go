@@ -34,7 +34,7 @@ func (f *Fields) Owner() lifecycle.Owner {
 func (f *Fields) replay(_ context.Context, restore lifecycle.Restore) ([]string, error) {
 	ended := restore.Replay(endTopic, func(m lifecycle.Mark) error { return f.forget(keyIn(m)) })
 	opened := restore.Replay(openTopic, func(m lifecycle.Mark) error {
-		return f.open(keyIn(m), Case{Since: f.party.Clock().UnixMilli()})
+		return f.open(keyIn(m), Case{Since: f.member.Clock().UnixMilli()})
 	})
 	return nil, errors.Join(ended, opened)
 }
@@ -42,7 +42,7 @@ func (f *Fields) replay(_ context.Context, restore lifecycle.Restore) ([]string,
 // erase deletes whom a case is about. Its key still matches their requests, so the field stays withheld.
 func (f *Fields) erase(a lifecycle.Access) error {
 	return f.each(func(key []byte, c Case) error {
-		if c.Access != a.Entry.ID || a.Entry.Author != f.party.Self {
+		if c.Access != a.Entry.ID || a.Entry.Author != f.member.Self {
 			return nil
 		}
 		return f.update(key, func(c *Case) {

@@ -52,7 +52,7 @@ func (f *Fields) glance(ctx context.Context, q Query) (r reading, ok bool) {
 // read is not ok if the source fails or a cell is damaged: neither shows a change.
 func (f *Fields) read(ctx context.Context, q Query) (r reading, ok bool) {
 	var err error
-	r.item, err = f.party.Item(ctx, f.party.Self, q.Item)
+	r.item, err = f.member.Item(ctx, f.member.Self, q.Item)
 	if err != nil || r.item.Item == "" {
 		return r, false
 	}
@@ -64,8 +64,8 @@ func (f *Fields) read(ctx context.Context, q Query) (r reading, ok bool) {
 		if !present && q.Field != "" {
 			return r, false
 		}
-		r.Cells = append(r.Cells, cell{Row: f.party.Engine.Sum(canon.MustMarshal(rowKey(r.item, row))),
-			Value: f.party.Engine.Sum([]byte(value)), Named: q.names(row)})
+		r.Cells = append(r.Cells, cell{Row: f.member.Engine.Sum(canon.MustMarshal(rowKey(r.item, row))),
+			Value: f.member.Engine.Sum([]byte(value)), Named: q.names(row)})
 	}
 	return r, true
 }

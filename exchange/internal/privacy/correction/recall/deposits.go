@@ -7,7 +7,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/core/jobs"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/ledger"
 )
@@ -17,9 +17,9 @@ const lostReason = "节点恢复时可能丢失了这些留存材料，请重新
 // isByNode reports whether a fact has a recall that a holder's node may make without signatures. It can revoke any of
 // its deposits anyway.
 func (s *Service) isByNode(f *ledger.Fact) bool {
-	r, err := governance.ReadRecall(s.party.Engine, f.Content)
+	r, err := governance.ReadRecall(s.member.Engine, f.Content)
 	return err == nil && r.Form.Item.Class() == exchange.DepositClass && len(r.Bundle.Signatures) == 0 &&
-		r.Manifest.Publisher == f.Author && r.Manifest.Origin == s.party.Ledger.Origin() &&
+		r.Manifest.Publisher == f.Author && r.Manifest.Origin == s.member.Ledger.Origin() &&
 		!r.Form.To.After(f.Time.Add(ledger.ClockBound))
 }
 
@@ -28,7 +28,7 @@ func (s *Service) isByNode(f *ledger.Fact) bool {
 func (s *Service) RecallLostDeposits(ctx context.Context, restores recovery.Record) {
 	ctx, done := context.WithCancel(ctx)
 	defer done()
-	jobs.Every(ctx, s.party.Log, time.Second, "failed to recall lost deposits", func(ctx context.Context) error {
+	jobs.Every(ctx, s.member.Log, time.Second, "failed to recall lost deposits", func(ctx context.Context) error {
 		settled, err := s.settleDeposits(ctx, restores)
 		if settled && err == nil {
 			done()
@@ -49,13 +49,13 @@ func (s *Service) settleDeposits(ctx context.Context, restores recovery.Record) 
 	if state.RestoredAt == 0 {
 		return true, restores.SettleUnmarked()
 	}
-	feature, err := s.party.Fact(ctx, ledger.FactFeature, ledger.Feature06.Key())
+	feature, err := s.member.Fact(ctx, ledger.FactFeature, ledger.Feature06.Key())
 	if err != nil || feature == nil { // release 0.5.0 would ignore a recall without signatures
-		return false, party.LedgerError("recall.Deposits", err)
+		return false, local.LedgerError("recall.Deposits", err)
 	}
-	to := party.FromMillis(min(state.RestoredAt, feature.Time.UnixMilli())) // since the feature, all have marks
+	to := local.FromMillis(min(state.RestoredAt, feature.Time.UnixMilli())) // since the feature, all have marks
 	oldest := to.AddDate(-exchange.MaxDepositYears, 0, 0)
-	from := party.FromMillis(max(unmarked.LostSince, oldest.UnixMilli()))
+	from := local.FromMillis(max(unmarked.LostSince, oldest.UnixMilli()))
 	if from.Before(to) {
 		err = s.recallDeposits(ctx, from, to)
 	}
@@ -67,7 +67,7 @@ func (s *Service) settleDeposits(ctx context.Context, restores recovery.Record) 
 
 // recallDeposits is idempotent, because the same period gives the same document.
 func (s *Service) recallDeposits(ctx context.Context, from, to time.Time) error {
-	p := s.party
+	p := s.member
 	listed, err := p.Listed(ctx)
 	if err != nil {
 		return err

@@ -14,14 +14,14 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
 
 // A Service handles one department's recalls, as holder and as recipient. It is safe for concurrent use.
 type Service struct {
-	party   *party.Party
+	member  *local.Member
 	index   Index
 	tallies records.Table[tally] // by recall ID
 
@@ -29,8 +29,8 @@ type Service struct {
 }
 
 // New returns a Service and declares its table.
-func New(p *party.Party, index Index) *Service {
-	return &Service{party: p, index: index,
+func New(p *local.Member, index Index) *Service {
+	return &Service{member: p, index: index,
 		tallies: records.NewTable[tally](p.DB, "recall", records.Indefinite, records.Kept)}
 }
 
@@ -66,7 +66,7 @@ func (s *Service) open(ctx context.Context, f *ledger.Fact) (r *recall, err erro
 		}
 	}
 	if err != nil {
-		s.party.Log.Warn("ignoring an invalid recall", "holder", f.Author, "entry", f.Version-1, "err", err)
+		s.member.Log.Warn("ignoring an invalid recall", "holder", f.Author, "entry", f.Version-1, "err", err)
 		return nil, nil
 	}
 	return &recall{RecallForm: signed.Form, id: signed.ID, holder: f.Author, published: f.Time, version: f.Version}, nil
@@ -76,19 +76,19 @@ func (s *Service) open(ctx context.Context, f *ledger.Fact) (r *recall, err erro
 func (s *Service) verify(
 	ctx context.Context, content []byte, holder exchange.Dept, at time.Time,
 ) (signed governance.Recall, err error) {
-	f, err := s.party.Fact(ctx, ledger.FactMember, string(holder))
+	f, err := s.member.Fact(ctx, ledger.FactMember, string(holder))
 	if err == nil {
-		f, err = s.party.Ledger.MemberFor(f, at)
+		f, err = s.member.Ledger.MemberFor(f, at)
 	}
 	if err != nil {
-		return signed, party.LedgerError("recall.Verify", err)
+		return signed, local.LedgerError("recall.Verify", err)
 	}
 	var member ledger.Member // without one, nobody's signature counts
 	if f != nil {
 		member, _ = ledger.DecodeMember(f.Content)
 	}
-	if signed, err = governance.ReadRecall(s.party.Engine, content); err == nil {
-		err = signed.Verify(s.party.Engine, s.party.Ledger.Origin(), holder, member, at)
+	if signed, err = governance.ReadRecall(s.member.Engine, content); err == nil {
+		err = signed.Verify(s.member.Engine, s.member.Ledger.Origin(), holder, member, at)
 	}
 	if err != nil {
 		err = invalidRecall(err.Error(), "the owner and the security administrator each run xinqiao recall sign")
@@ -102,7 +102,7 @@ func invalidRecall(msg, hint string) error {
 
 // Publish puts this department's signed recall on the ledger. It is idempotent.
 func (s *Service) Publish(ctx context.Context, content []byte) (none exchange.Recall, err error) {
-	signed, err := s.verify(ctx, content, s.party.Self, s.party.Clock())
+	signed, err := s.verify(ctx, content, s.member.Self, s.member.Clock())
 	if err != nil {
 		return none, err
 	}
@@ -116,12 +116,12 @@ func (s *Service) publish(ctx context.Context, signed governance.Recall, content
 	if err := s.CheckResponses(ctx, signed.Form); err != nil {
 		return exchange.Recall{}, err
 	}
-	return s.record(ctx, signed.ID, s.party.Self, exchange.Authority, content)
+	return s.record(ctx, signed.ID, s.member.Self, exchange.Authority, content)
 }
 
 // CheckResponses returns an error of kind Invalid if there is nothing to recall.
 func (s *Service) CheckResponses(ctx context.Context, f exchange.RecallForm) error {
-	r := &recall{RecallForm: f, holder: s.party.Self}
+	r := &recall{RecallForm: f, holder: s.member.Self}
 	some, _, err := s.exchanges(ctx, r, exchange.Page{})
 	if err == nil && len(some) == 0 && !s.incomplete(r) {
 		return invalidRecall("this department gave no response of this item in the period",
@@ -136,12 +136,12 @@ func (s *Service) Confirm(ctx context.Context, by, id string) (exchange.Recall, 
 	switch {
 	case err != nil:
 		return status, err
-	case r.holder == s.party.Self:
+	case r.holder == s.member.Self:
 		return status, invalidRecall("only a recipient confirms a recall", "see xinqiao recall show for the recipients")
 	case !status.Recipients[0].Confirmed.IsZero():
 		return status, nil
 	}
-	return s.record(ctx, id, r.holder, s.party.Self, canon.MustMarshal(confirmation{id, by}))
+	return s.record(ctx, id, r.holder, s.member.Self, canon.MustMarshal(confirmation{id, by}))
 }
 
 // record appends a fact about a recall, and returns the recall.
@@ -150,9 +150,9 @@ func (s *Service) record(
 ) (status exchange.Recall, err error) {
 	change := ledger.FactChange{Type: ledger.FactRecall, Action: ledger.Set, Provider: provider, Grantee: grantee,
 		Content: content}
-	entry := s.party.FactEntry(change)
+	entry := s.member.FactEntry(change)
 	entry.Fact.Key = entry.ID.String()
-	if err := s.party.Append(ctx, "recall.Record", entry); err != nil {
+	if err := s.member.Append(ctx, "recall.Record", entry); err != nil {
 		return status, err
 	}
 	_, status, err = s.find(ctx, id)
@@ -182,7 +182,7 @@ func (s *Service) Get(ctx context.Context, id string, p exchange.Page) (d exchan
 }
 
 func (s *Service) concerns(r exchange.Recall) bool {
-	return r.Holder == s.party.Self || len(r.Recipients) > 0
+	return r.Holder == s.member.Self || len(r.Recipients) > 0
 }
 
 func (s *Service) find(ctx context.Context, id string) (r *recall, status exchange.Recall, err error) {
@@ -210,9 +210,9 @@ func (s *Service) status(ctx context.Context, r *recall) (exchange.Recall, error
 		recipient := exchange.RecallRecipient{Department: dept, Responses: got.Responses}
 		pair := ledger.Selection{Type: ledger.FactRecall, Provider: r.holder, Grantee: dept}
 		// A confirmation does not cover a response that was recorded after it.
-		for f, err := range s.party.Ledger.After(ctx, pair, max(got.Last, r.version)) {
+		for f, err := range s.member.Ledger.After(ctx, pair, max(got.Last, r.version)) {
 			if err != nil {
-				return status, party.LedgerError("recall.Read", err)
+				return status, local.LedgerError("recall.Read", err)
 			}
 			var c confirmation
 			if canon.Unmarshal(f.Content, &c) == nil && c.Recall == r.id {

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
@@ -36,9 +36,9 @@ func (s *Service) all(ctx context.Context) ([]*recall, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	recalls := ledger.Selection{Type: ledger.FactRecall, Grantee: exchange.Authority}
-	for f, err := range s.party.Ledger.After(ctx, recalls, c.version) {
+	for f, err := range s.member.Ledger.After(ctx, recalls, c.version) {
 		if err != nil {
-			return c.list, party.LedgerError("recall.Read", err)
+			return c.list, local.LedgerError("recall.Read", err)
 		}
 		r, err := s.open(ctx, f)
 		if err != nil {
@@ -109,9 +109,9 @@ func (s *Service) first(
 
 func (s *Service) firstDropped(ctx context.Context, d dropped, matches func(*recall) (bool, error)) (*recall, error) {
 	recalls := ledger.Selection{Type: ledger.FactRecall, Provider: d.holder, Grantee: exchange.Authority}
-	for f, err := range s.party.Ledger.After(ctx, recalls, 0) {
+	for f, err := range s.member.Ledger.After(ctx, recalls, 0) {
 		if err != nil || f.Version > d.version {
-			return nil, party.LedgerError("recall.Read", err)
+			return nil, local.LedgerError("recall.Read", err)
 		}
 		r, err := s.open(ctx, f)
 		if err != nil {

@@ -11,12 +11,12 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/event"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 )
 
 // inFlight is how long after its decision a response can still be recorded and received.
-const inFlight = 3 * party.RequestLife
+const inFlight = 3 * local.RequestLife
 
 // Index searches this node's replica. It fails while it lacks entries.
 type Index interface {
@@ -50,7 +50,7 @@ func (s *Service) Events() event.Scanner {
 			}
 			if t, err := s.search(ctx, r); err == nil && t.Final && len(t.Awaited) == 0 {
 				r.settled.Store(true)
-			} else if !party.IsTransient(err) {
+			} else if !local.IsTransient(err) {
 				failure = errors.Join(failure, err)
 			}
 		}
@@ -60,7 +60,7 @@ func (s *Service) Events() event.Scanner {
 
 // search counts a recall's responses and journals their events, unless its tally is final. It is idempotent.
 func (s *Service) search(ctx context.Context, r *recall) (tally, error) {
-	defer s.party.DB.Lock("recall\x00" + r.id)()
+	defer s.member.DB.Lock("recall\x00" + r.id)()
 	before, known, err := s.tallies.Get([]byte(r.id))
 	final := before.Final && (!before.Incomplete || s.incomplete(r))
 	if err != nil || final && len(before.Awaited) == 0 {
@@ -71,17 +71,17 @@ func (s *Service) search(ctx context.Context, r *recall) (tally, error) {
 	if err != nil || final && sameAwaited {
 		return before, err
 	}
-	t := tally{Recipients: map[exchange.Dept]received{}, Final: s.party.Clock().After(r.To.Add(inFlight)),
+	t := tally{Recipients: map[exchange.Dept]received{}, Final: s.member.Clock().After(r.To.Add(inFlight)),
 		Incomplete: s.incomplete(r), Awaited: missing.Awaited, Removed: missing.Removed}
-	if t.Incomplete && r.holder != s.party.Self {
-		t.Recipients[s.party.Self] = received{} // it may be one
+	if t.Incomplete && r.holder != s.member.Self {
+		t.Recipients[s.member.Self] = received{} // it may be one
 	}
 	if t.Final {
-		err = s.party.Sync(ctx)
+		err = s.member.Sync(ctx)
 	}
 	for p, more := (exchange.Page{Limit: 200}), true; more && err == nil; more = p.Cursor != "" {
 		var page []exchange.RecalledExchange
-		if page, p.Cursor, err = s.exchanges(ctx, r, p); err == nil && r.holder != s.party.Self {
+		if page, p.Cursor, err = s.exchanges(ctx, r, p); err == nil && r.holder != s.member.Self {
 			err = s.announce(r, page)
 		}
 		for _, x := range page {
@@ -93,7 +93,7 @@ func (s *Service) search(ctx context.Context, r *recall) (tally, error) {
 		return t, err
 	}
 	var events []event.Draft
-	if got, affected := t.Recipients[s.party.Self]; affected {
+	if got, affected := t.Recipients[s.member.Self]; affected {
 		events = append(events, event.Draft{Type: exchange.EventRecallIssued, Ref: r.id,
 			Key: strconv.FormatUint(got.Last, 10), Audience: event.Audience{Scope: "correction"}})
 	}
@@ -101,7 +101,7 @@ func (s *Service) search(ctx context.Context, r *recall) (tally, error) {
 	if err != nil {
 		return t, err
 	}
-	return t, s.party.Journal.Commit(events, stored)
+	return t, s.member.Journal.Commit(events, stored)
 }
 
 // announce journals for each response the event of a correction, which also stops its case.
@@ -109,7 +109,7 @@ func (s *Service) announce(r *recall, list []exchange.RecalledExchange) error {
 	var events []event.Draft
 	for _, x := range list {
 		if id, err := ledger.ParseID(x.Exchange); err == nil {
-			asker, err := s.party.Asker(id)
+			asker, err := s.member.Asker(id)
 			if err != nil {
 				return err
 			}
@@ -118,7 +118,7 @@ func (s *Service) announce(r *recall, list []exchange.RecalledExchange) error {
 				Key: r.id + asker.System, Audience: asker})
 		}
 	}
-	return s.party.Journal.Commit(events)
+	return s.member.Journal.Commit(events)
 }
 
 func (s *Service) incomplete(r *recall) bool {
@@ -130,7 +130,7 @@ func (s *Service) incomplete(r *recall) bool {
 func (s *Service) exchanges(
 	ctx context.Context, r *recall, p exchange.Page,
 ) (list []exchange.RecalledExchange, next string, err error) {
-	q := exchange.LedgerQuery{Holder: r.holder, Party: s.party.Self, Kind: ledger.KindAccess.String(), From: r.From,
+	q := exchange.LedgerQuery{Holder: r.holder, Party: s.member.Self, Kind: ledger.KindAccess.String(), From: r.From,
 		To: r.To.Add(inFlight), Page: p}
 	list = []exchange.RecalledExchange{}
 	for more := true; more && len(list) == 0 && err == nil; more = q.Page.Cursor != "" {
@@ -154,14 +154,14 @@ func (s *Service) describe(r *recall, row exchange.LedgerRow) (x exchange.Recall
 		row.Open && row.Item != r.Item {
 		return x, false, nil
 	}
-	leaf, entry, err := s.party.EntryAt(row.Index)
+	leaf, entry, err := s.member.EntryAt(row.Index)
 	if err != nil || !r.covers(leaf, entry) {
 		return x, false, err
 	}
 	x = exchange.RecalledExchange{Access: row.Index, Time: row.Time, Requester: row.Requester, Outcome: row.Outcome,
 		Case: row.Case}
-	body, gap, err := s.party.BodyOf(entry)
-	if q, unread := party.ReadUnverified(body.Request); gap == "" && unread == nil && !body.Watch {
+	body, gap, err := s.member.BodyOf(entry)
+	if q, unread := local.ReadUnverified(body.Request); gap == "" && unread == nil && !body.Watch {
 		if q.OwnRequest() != nil { // the requester has kept nothing of it
 			return x, false, err
 		}
@@ -171,7 +171,7 @@ func (s *Service) describe(r *recall, row exchange.LedgerRow) (x exchange.Recall
 }
 
 // coversLoad reports whether an access may have been answered from the recalled load.
-func (r *recall) coversLoad(body ledger.Body, gap party.Gap) bool {
+func (r *recall) coversLoad(body ledger.Body, gap local.Gap) bool {
 	return r.Load == 0 || gap != "" || body.Load == r.Load
 }
 
@@ -189,11 +189,11 @@ func (s *Service) Recalled(ctx context.Context, a exchange.Answer) (bool, error)
 		if r.holder != a.Holder || r.Item != a.Item {
 			return false, nil
 		}
-		leaf, entry, err := s.party.EntryAt(a.Receipt.Index)
+		leaf, entry, err := s.member.EntryAt(a.Receipt.Index)
 		if err != nil || !r.covers(leaf, entry) {
 			return false, err
 		}
-		body, gap, err := s.party.BodyOf(entry)
+		body, gap, err := s.member.BodyOf(entry)
 		return err == nil && r.coversLoad(body, gap), err
 	})
 	return r != nil && err == nil, err

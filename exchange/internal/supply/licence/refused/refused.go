@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
 )
 
@@ -34,13 +34,13 @@ type Row struct {
 
 // Rows is a department's refused rows. It is safe for concurrent use.
 type Rows struct {
-	party *party.Party
-	table records.Table[Row]
+	member *local.Member
+	table  records.Table[Row]
 }
 
 // New declares the table.
-func New(p *party.Party) *Rows {
-	return &Rows{party: p, table: records.NewTable[Row](p.DB, "refusedrow", records.UntilDone, records.Kept)}
+func New(p *local.Member) *Rows {
+	return &Rows{member: p, table: records.NewTable[Row](p.DB, "refusedrow", records.UntilDone, records.Kept)}
 }
 
 func itemPrefix(item exchange.Item) []byte { return append([]byte(item), 0) }
@@ -51,12 +51,12 @@ func anybodyPrefix(item exchange.Item) []byte {
 
 // extend returns a prefix followed by the tag of some texts.
 func (r *Rows) extend(prefix []byte, texts ...string) ([]byte, error) {
-	tag, err := r.party.Keys.LocalTag("refused row", []byte(strings.Join(texts, "\x00")))
+	tag, err := r.member.Keys.LocalTag("refused row", []byte(strings.Join(texts, "\x00")))
 	return slices.Concat(prefix, tag[:tagSize]), err
 }
 
 func (r *Rows) subjectPrefix(item exchange.Item, s exchange.Subject) ([]byte, error) {
-	return r.extend(itemPrefix(item), string(item), party.SubjectKey(s))
+	return r.extend(itemPrefix(item), string(item), local.SubjectKey(s))
 }
 
 // keyOf gives a row the same key each time that it is refused.
@@ -71,7 +71,7 @@ func (r *Rows) keyOf(row Row) (key []byte, err error) {
 	if key, err = r.extend(key, f.Serial); err != nil {
 		return nil, err
 	}
-	texts := []string{string(f.Item), party.SubjectKey(f.Subject), f.Replaces, row.Digest}
+	texts := []string{string(f.Item), local.SubjectKey(f.Subject), f.Replaces, row.Digest}
 	if f.Serial == "" && row.Kind == exchange.WithheldUnidentified { // nothing else tells such rows apart
 		for _, field := range f.Fields {
 			texts = append(texts, field.Value)
@@ -95,12 +95,12 @@ func (r *Rows) Add(rows ...Row) error {
 		}
 		row.Form.ValidFrom = time.Time{} // not needed, and they may be out of range
 		row.Form.ValidTo = time.Time{}
-		row.Since = r.party.Clock().UnixMilli()
+		row.Since = r.member.Clock().UnixMilli()
 		if changes[i], err = r.table.Set(key, row); err != nil {
 			return err
 		}
 	}
-	return r.party.DB.Commit(changes...)
+	return r.member.DB.Commit(changes...)
 }
 
 // Remove deletes a row that Add has stored.
@@ -211,13 +211,13 @@ func (r *Rows) Resolve(l Issued) error {
 	if changes == nil {
 		return nil
 	}
-	return r.party.DB.Commit(changes...)
+	return r.member.DB.Commit(changes...)
 }
 
 // List returns all rows, by item, table and line.
 func (r *Rows) List() (list []exchange.Withheld, err error) {
 	err = r.each(nil, func(key []byte, row Row) {
-		w := exchange.Withheld{ID: idOf(key), Kind: row.Kind, Item: row.Form.Item, Since: party.FromMillis(row.Since),
+		w := exchange.Withheld{ID: idOf(key), Kind: row.Kind, Item: row.Form.Item, Since: local.FromMillis(row.Since),
 			Table: row.Table, Line: row.Line, Serial: row.Form.Serial, Cause: row.Cause}
 		if row.Kind == exchange.WithheldRow {
 			w.Subject = &row.Form.Subject
@@ -248,5 +248,5 @@ func (r *Rows) Dismiss(ids []string) error {
 		}
 		changes = append(changes, byID[id]...)
 	}
-	return r.party.DB.Commit(changes...)
+	return r.member.DB.Commit(changes...)
 }

@@ -62,9 +62,9 @@ func (s replicaStatus) cell(channel []string, name string) string {
 	return ""
 }
 
-// restingPosition returns where the channels stand in their primaries' logs. It returns "" unless each is connected
+// idlePosition returns where the channels stand in their primaries' logs. It returns "" unless each is connected
 // and has applied all that it has received, which also rules out a transaction that has arrived only in part.
-func (s replicaStatus) restingPosition() (position string) {
+func (s replicaStatus) idlePosition() (position string) {
 	for _, c := range s.channels {
 		read := s.cell(c, "Master_Log_File") + ":" + s.cell(c, "Read_Master_Log_Pos")
 		executed := s.cell(c, "Relay_Master_Log_File") + ":" + s.cell(c, "Exec_Master_Log_Pos")

@@ -33,7 +33,7 @@ func (w *restWatch) observe(server string, status replicaStatus) replicaRest {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	r := w.replicas[server]
-	if position := status.restingPosition(); position == "" || position != r.position {
+	if position := status.idlePosition(); position == "" || position != r.position {
 		r.position = position
 		r.read = realtime.Start()
 	} else if r.read.Elapsed()-status.asked.Elapsed() >= restGap {

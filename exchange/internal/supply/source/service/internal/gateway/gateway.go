@@ -19,10 +19,10 @@ import (
 
 // The schemes.
 const (
-	National = "national"         // the national government service platform
+	national = "national"         // the national government service platform
 	Sharing  = "national-sharing" // the national data sharing and exchange platform
-	TIF      = "x-tif"
-	IRS      = "zhejiang-irs"
+	tif      = "x-tif"
+	irs      = "zhejiang-irs"
 )
 
 // Signer holds the credentials that a gateway has issued.
@@ -37,13 +37,13 @@ type Signer struct {
 // Check reports an unknown scheme and settings that do not fit the scheme.
 func (s Signer) Check() error {
 	switch {
-	case !slices.Contains([]string{National, Sharing, TIF, IRS}, s.Scheme):
+	case !slices.Contains([]string{national, Sharing, tif, irs}, s.Scheme):
 		return errors.New("scheme must be national, national-sharing, x-tif or zhejiang-irs")
 	case s.ID == "":
 		return errors.New("id is missing")
-	case (s.Scheme == National || s.Scheme == Sharing) && s.ServiceID == "":
+	case (s.Scheme == national || s.Scheme == Sharing) && s.ServiceID == "":
 		return errors.New("service_id is missing")
-	case s.Scheme == IRS && s.ServiceID != "", s.Scheme != TIF && s.LowerCase:
+	case s.Scheme == irs && s.ServiceID != "", s.Scheme != tif && s.LowerCase:
 		return errors.New("lower_case is only for x-tif, and zhejiang-irs has no service_id")
 	}
 	return nil
@@ -52,11 +52,11 @@ func (s Signer) Check() error {
 // Headers returns the headers that authenticate one request. Their names are spelt as the gateways' clients send them.
 func (s Signer) Headers(method string, u *url.URL, now time.Time) map[string]string {
 	switch s.Scheme {
-	case National:
+	case national:
 		return s.nationalFields("gjzwfwpt_", now)
 	case Sharing:
 		return s.nationalFields(sharingPrefix, now)
-	case TIF:
+	case tif:
 		at, nonce := strconv.FormatInt(now.Unix(), 10), rand.Text()
 		signature := fmt.Sprintf("%X", sha256.Sum256([]byte(at+s.Secret+nonce+at)))
 		if s.LowerCase {
@@ -68,7 +68,7 @@ func (s Signer) Headers(method string, u *url.URL, now time.Time) map[string]str
 			headers["x-tif-serviceid"] = s.ServiceID
 		}
 		return headers
-	case IRS:
+	case irs:
 		date := now.UTC().Format("Mon, 02 Jan 2006 15:04:05 GMT")
 		signed := strings.Join([]string{method, u.Path, sortedQuery(u.Query()), s.ID, date, ""}, "\n")
 		return map[string]string{"X-BG-HMAC-ACCESS-KEY": s.ID, "X-BG-HMAC-ALGORITHM": "hmac-sha256",

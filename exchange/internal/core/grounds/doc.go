@@ -1,7 +1,0 @@
-// Package grounds reads what a decision rests on: the signed request, and the facts
-// that the ledger has about it, as package policy judges them.
-//
-// A node reads them to decide, and whoever checks a past decision reads them again,
-// from the versions that stood then. So it has no keys, keeps nothing, and knows no
-// other ledger than the View in hand.
-package grounds
