@@ -1,6 +1,7 @@
 package repository
 
 import (
+	"bytes"
 	"path"
 	"regexp"
 	"strings"
@@ -42,6 +43,23 @@ func TestConsoleMethodLimit(t *testing.T) {
 	for typ, count := range counts {
 		if count > 70 {
 			t.Errorf("%s has %d methods, want at most 70", typ, count)
+		}
+	}
+}
+
+// Package ledger may be larger; its design page says why.
+func TestPackageSizes(t *testing.T) {
+	t.Parallel()
+	const limit = 8000
+	lines := map[string]int{}
+	for name, text := range repository(t) {
+		if path.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go") {
+			lines[path.Dir(name)] += bytes.Count(text, []byte("\n"))
+		}
+	}
+	for pkg, n := range lines {
+		if n > limit && pkg != "ledger" {
+			t.Errorf("%s has %d lines, want at most %d: split it", pkg, n, limit)
 		}
 	}
 }

@@ -1,5 +1,7 @@
 package repository
 
+import "strings"
+
 // houseRules is what the tree is held to. The tables are the house's plan: a
 // change here is a change of the design, not of a test.
 type houseRules struct {
@@ -31,27 +33,19 @@ func house() houseRules {
 		layers: layers(),
 		doors:  doors(),
 		closed: map[string][]string{
-			"cmd/xqverify": {"exchange/internal/node", "exchange/internal/broker", "exchange/internal/server", "exchange/internal/peer", "ledger/store", "ledger/replica",
-				"crypto/channel", "crypto/keyring"},
+			"cmd/xqverify": packages(`
+			node broker server peer ledger/store ledger/replica crypto/channel crypto/keyring`),
 		},
-		noClock: []string{"crypto/canon", "crypto/gm", "crypto/keyring", "crypto/envelope", "crypto/cert", "crypto/httpsig", "exchange",
-			"exchange/internal/broker", "exchange/internal/core/decision", "exchange/internal/core/material", "exchange/rejudge",
-			"exchange/internal/supply/source", "exchange/internal/supply/source/attachment", "exchange/internal/supply/source/bulk", "exchange/internal/supply/source/database",
-			"exchange/internal/supply/source/department", "exchange/internal/supply/source/export", "exchange/internal/supply/source/quality",
-			"exchange/internal/supply/source/service", "exchange/internal/supply/source/vault",
-			"policy", "policy/authority", "policy/catalogue", "policy/rule", "ledger/merkle",
-			"ledger/checkpoint", "ledger/index", "ledger/verify", "ledger/state.go", "ledger/evaluate.go", "ledger/watermark.go",
-			"ledger/receipt.go", "ledger/cosign.go", "ledger/compare.go", "ledger/fork.go",
-			"exchange/internal/core/records", "crypto/rfc3161", "ledger/timestamp",
-			"exchange/internal/core/jobs/every.go", "exchange/internal/core/jobs/queue.go",
-			"exchange/internal/core/jobs/schedule.go",
-			"exchange/internal/core/local",
-			"exchange/internal/core/viewlog", "exchange/internal/privacy/correction",
-			"exchange/internal/supply/licence",
-			"exchange/internal/privacy/notice", "exchange/internal/privacy/consent", "policy/misuse",
-			"exchange/internal/core/audit",
-			"exchange/internal/oversight/detect", "exchange/internal/oversight/review",
-			"exchange/internal/oversight/approval"},
+		noClock: packages(`
+			crypto/canon crypto/gm crypto/keyring crypto/envelope crypto/cert crypto/httpsig exchange broker
+			core/decision core/material exchange/rejudge supply/source supply/source/attachment supply/source/bulk
+			supply/source/database supply/source/department supply/source/export supply/source/quality
+			supply/source/service supply/source/vault policy policy/authority policy/catalogue policy/rule
+			ledger/merkle ledger/checkpoint ledger/index ledger/verify ledger/state.go ledger/evaluate.go
+			ledger/watermark.go ledger/receipt.go ledger/cosign.go ledger/compare.go ledger/fork.go core/records
+			crypto/rfc3161 ledger/timestamp core/jobs/every.go core/jobs/queue.go core/jobs/schedule.go core/local
+			core/viewlog privacy/correction supply/licence privacy/notice privacy/consent policy/misuse core/audit
+			oversight/detect oversight/review oversight/approval`),
 		skips: []string{"standardwebhooks", "openssl", "chromium", "promtool", "prometheus", "systemd-analyze", "curl",
 			"rsyslog", "syslog-ng", "java", "go", "cc",
 			"make", "bash", "python3", "postgresql", "mariadb", "mysql", "pgbouncer", "nginx", "ptrace", "root", "socat", "axe",
@@ -71,72 +65,62 @@ func doors() map[string][]string {
 		"github.com/fxamacker/cbor":   {"crypto/canon"},
 		"golang.org/x/crypto":         {"crypto/gm", "crypto/cert", "crypto/channel", "crypto/keyring"},
 		"github.com/cedar-policy":     {"policy/rule"},
-		"github.com/goccy/go-yaml": {"policy/profile", "policy/rule", "exchange/internal/server", "exchange/internal/node",
-			"exchange/internal/supply/source/...", "exchange/internal/demo",
-			"exchange/internal/node/editing/fileedit", "exchange/internal/node/editing/inherit",
-			"exchange/internal/core/strictyaml", "exchange/internal/node/standby",
-			"exchange/internal/command", "exchange/internal/scenario/...",
-			"exchange/internal/node/sources", "exchange/internal/node/editing/itemdesk",
-			"exchange/internal/node/editing/policydraft"},
-		"golang.org/x/mod":       {"exchange/internal/node/maintain", "exchange/internal/node/standby"},
+		"github.com/goccy/go-yaml": packages(`
+			policy/profile policy/rule server node supply/source/... demo node/editing/fileedit node/editing/inherit
+			core/strictyaml node/standby command scenario/... node/sources node/editing/itemdesk
+			node/editing/policydraft`),
+		"golang.org/x/mod":       packages(`node/maintain node/standby`),
 		"github.com/google/uuid": {"ledger"},
-		"github.com/prometheus":  {"exchange/internal/node/metrics"},
-		"github.com/spf13/cobra": {"exchange/internal/command/..."},
-		"github.com/spf13/pflag": {"exchange/internal/command/..."},
-		"golang.org/x/sys": {"ledger/store", "ledger/durable", "crypto/keyring", "exchange/internal/command", sdfLoader,
-			"exchange/internal/command/operate", "exchange/internal/supply/table"},
+		"github.com/prometheus":  packages(`node/metrics`),
+		"github.com/spf13/cobra": packages(`command/...`),
+		"github.com/spf13/pflag": packages(`command/...`),
+		"golang.org/x/sys": packages(`
+			ledger/store ledger/durable crypto/keyring command crypto/internal/sdf/xinqiao-sdf command/operate
+			supply/table`),
 		"github.com/ebitengine": {sdfLoader}, // links a program dynamically
-		"golang.org/x/term":     {"exchange/internal/command/internal/cli"},
-		"golang.org/x/text": {"exchange", "exchange/internal/console/...", "exchange/internal/core/normalize", "exchange/internal/supply/source/...",
-			"exchange/internal/core/document", "exchange/internal/core/template",
-			"exchange/internal/core/endpoint",
-			"exchange/internal/supply/table", "exchange/internal/command", "exchange/internal/citizen/disclosure",
-			"exchange/internal/readable/stamp", "exchange/internal/core/ofd",
-			"exchange/internal/command/internal/workbook", "exchange/internal/command/internal/cli", "exchange/internal/command/internal/trial"},
-		"github.com/coreos/go-systemd": {"exchange/internal/command/internal/systemd"},
-		"github.com/mozillazg":         {"exchange/internal/node/editing/itemdraft"},
-		"github.com/pdfcpu":            {"exchange/internal/readable/stamp"},
-		"github.com/boombuler":         {"exchange/internal/readable/stamp"},
-		"github.com/xuri/excelize": {"exchange/internal/supply/table", "exchange/internal/command/internal/workbook", "exchange/internal/command",
-			"exchange/matches", "exchange/internal/supply/roll", // their tests
-			"exchange/internal/node/editing/itemdraft", "exchange/internal/node/editing/itemdesk",
-			"exchange/internal/supply/source/...", "exchange/internal/console/e2e"}, // the others in tests only
-		"github.com/standard-webhooks": {"exchange/client", "exchange/internal/core/event/webhook"},
-		"github.com/coreos/go-oidc":    {"exchange/internal/citizen/inquiry", "exchange/internal/citizen/portal"},
-		"golang.org/x/oauth2":          {"exchange/internal/citizen/portal", "exchange/internal/console/e2e"},
-		"golang.org/x/net":             {"exchange/internal/node", "exchange/internal/node/proxy", "exchange/internal/supply/table"},
-		"net/http": {"exchange/internal/command/...", "crypto/httpsig", "exchange/internal/admin", "exchange/internal/server", "exchange/internal/demo/bench/...",
-			"exchange/client", "exchange/internal/console/...", "exchange/internal/demo", "exchange/internal/node/...", "exchange/internal/scenario/nodetest",
-			"exchange/internal/peer", "exchange/internal/supply/source/database", "exchange/internal/supply/source/service",
-			"exchange/internal/supply/source/internal/sourcetest", "exchange/internal/citizen/inquiry",
-			"exchange/internal/citizen/portal", "exchange/internal/core/event/webhook",
-			"exchange/internal/core/webui", "crypto/rfc3161/tsatest"},
-		"golang.org/x/time": {"exchange/internal/server", "exchange/internal/peer"},
+		"golang.org/x/term":     packages(`command/internal/cli`),
+		"golang.org/x/text": packages(`
+			exchange console/... core/normalize supply/source/... core/document core/template core/endpoint
+			supply/table command citizen/disclosure readable/stamp core/ofd command/internal/workbook
+			command/internal/cli command/internal/trial`),
+		"github.com/coreos/go-systemd": packages(`command/internal/systemd`),
+		"github.com/mozillazg":         packages(`node/editing/itemdraft`),
+		"github.com/pdfcpu":            packages(`readable/stamp`),
+		"github.com/boombuler":         packages(`readable/stamp`),
+		"github.com/xuri/excelize": packages(`
+			supply/table command/internal/workbook command exchange/matches supply/roll node/editing/itemdraft
+			node/editing/itemdesk supply/source/... console/e2e`), // the others in tests only
+		"github.com/standard-webhooks": packages(`exchange/client core/event/webhook`),
+		"github.com/coreos/go-oidc":    packages(`citizen/inquiry citizen/portal`),
+		"golang.org/x/oauth2":          packages(`citizen/portal console/e2e`),
+		"golang.org/x/net":             packages(`node node/proxy supply/table`),
+		"net/http": packages(`
+			command/... crypto/httpsig admin server demo/bench/... exchange/client console/... demo node/...
+			scenario/nodetest peer supply/source/database supply/source/service supply/source/internal/sourcetest
+			citizen/inquiry citizen/portal core/event/webhook core/webui crypto/rfc3161/tsatest`),
+		"golang.org/x/time": packages(`server peer`),
 		"golang.org/x/exp":  {},
 		"plugin":            {},
 		"unsafe":            {},
-		"math/rand":         {"exchange/internal/demo"},
-		"math/rand/v2": {"exchange/client", "exchange/internal/demo", "exchange/testkit/loopback", "exchange/internal/supply/source/...",
-			"exchange/internal/node/standby",
-			"ledger/bench"}, // jitter, samples, and what to prove; no secret is drawn from it
-		"testing": {"crypto/canon/golden", "crypto/keyring/sdftest", "exchange/internal/scenario/nodetest",
-			"exchange/testkit/wait", "exchange/internal/scenario/e2etest", "exchange/internal/scenario/heirtest",
-			"exchange/internal/supply/source/internal/sourcetest", "exchange/internal/casework/casefile/casefiletest"},
-		"os": {"cmd/...", "exchange/program", "exchange/internal/command/...", "crypto/canon/golden", "crypto/internal/sdf/...", "crypto/keyring/...", "exchange/internal/demo",
-			"exchange/internal/core/governance", "exchange/internal/node/...", "exchange/internal/scenario/nodetest", "exchange/internal/supply/source/...",
-			"exchange/internal/core/event/webhook", "exchange/internal/oversight/offline/...",
-			"exchange/internal/scenario/...", "exchange/internal/supply/vaultdir",
-			"exchange/internal/oversight/syslog",
-			"ledger/archive", "ledger/durable", "ledger/index", "ledger/replica", "ledger/store",
-			"exchange/internal/supply/loads"},
-		"os/exec": {"exchange/internal/command/...", "crypto/internal/sdf", "crypto/keyring/sdftest", "exchange/internal/demo",
-			"exchange/internal/oversight/offline", "exchange/internal/scenario/..."},
-		"database/sql":                  {"exchange/internal/supply/source/database/..."},
-		"github.com/jackc/pgx":          {"exchange/internal/supply/source/database/..."},
-		"github.com/go-sql-driver":      {"exchange/internal/supply/source/database"},
-		"github.com/sijms/go-ora":       {"exchange/internal/supply/source/database/internal/dialect"},
-		"github.com/microsoft":          {"exchange/internal/supply/source/database/internal/dialect"},
-		"gitee.com/opengauss":           {"exchange/internal/supply/source/database/internal/dialect"},
+		"math/rand":         packages(`demo`),
+		"math/rand/v2": packages(`
+			exchange/client demo exchange/testkit/loopback supply/source/... node/standby ledger/bench`), // jitter, samples, and what to prove; no secret is drawn from it
+		"testing": packages(`
+			crypto/canon/golden crypto/keyring/sdftest scenario/nodetest exchange/testkit/wait scenario/e2etest
+			scenario/heirtest supply/source/internal/sourcetest casework/casefile/casefiletest`),
+		"os": packages(`
+			cmd/... exchange/program command/... crypto/canon/golden crypto/internal/sdf/... crypto/keyring/... demo
+			core/governance node/... scenario/nodetest supply/source/... core/event/webhook oversight/offline/...
+			scenario/... supply/vaultdir oversight/syslog ledger/archive ledger/durable ledger/index ledger/replica
+			ledger/store supply/loads`),
+		"os/exec": packages(`
+			command/... crypto/internal/sdf crypto/keyring/sdftest demo oversight/offline scenario/...`),
+		"database/sql":                  packages(`supply/source/database/...`),
+		"github.com/jackc/pgx":          packages(`supply/source/database/...`),
+		"github.com/go-sql-driver":      packages(`supply/source/database`),
+		"github.com/sijms/go-ora":       packages(`supply/source/database/internal/dialect`),
+		"github.com/microsoft":          packages(`supply/source/database/internal/dialect`),
+		"gitee.com/opengauss":           packages(`supply/source/database/internal/dialect`),
 		"github.com/google/go-cmp":      {},
 		"github.com/getkin/kin-openapi": {},
 		"github.com/rogpeppe":           {},
@@ -144,14 +128,24 @@ func doors() map[string][]string {
 		"github.com/chromedp":           {},
 		"pgregory.net/rapid":            {},
 		"github.com/anishathalye":       {},
-		"golang.org/x/tools":            {}, "github.com/santhosh-tekuri": {"exchange/internal/core/schema"},
+		"golang.org/x/tools":            {}, "github.com/santhosh-tekuri": packages(`core/schema`),
 		"go.yaml.in/yaml/v4":            {},
 		"github.com/go-json-experiment": {},
 
-		"github.com/rogpeppe/go-internal/diff": {"exchange/internal/oversight/signing",
-			"exchange/internal/node/editing/itemdraft"},
-		"github.com/emmansun/gmsm/pkcs7":  {"crypto/cert", "crypto/rfc3161/..."},
-		"github.com/emmansun/gmsm/smx509": {"crypto/rfc3161/..."},
-		"github.com/emmansun/gmsm/sm2":    {"crypto/gm", "crypto/rfc3161/tsatest"},
+		"github.com/rogpeppe/go-internal/diff": packages(`oversight/signing node/editing/itemdraft`),
+		"github.com/emmansun/gmsm/pkcs7":       {"crypto/cert", "crypto/rfc3161/..."},
+		"github.com/emmansun/gmsm/smx509":      {"crypto/rfc3161/..."},
+		"github.com/emmansun/gmsm/sm2":         {"crypto/gm", "crypto/rfc3161/tsatest"},
 	}
+}
+
+// packages splits a list of paths. Those that do not begin with a top-level folder are in exchange/internal.
+func packages(list string) []string {
+	paths := strings.Fields(list)
+	for i, p := range paths {
+		if !matches(p, "cmd/... crypto/... exchange/... ledger/... policy/...") {
+			paths[i] = "exchange/internal/" + p
+		}
+	}
+	return paths
 }

@@ -1,6 +1,7 @@
 package repository
 
 import (
+	"os"
 	"os/exec"
 	"path"
 	"regexp"
@@ -127,6 +128,20 @@ func TestReadmeCommands(t *testing.T) {
 			if !strings.Contains(string(out), w) {
 				t.Errorf("make %s does not run %q:\n%s", target, w, out)
 			}
+		}
+	}
+}
+
+func TestMapHasEveryFolder(t *testing.T) {
+	t.Parallel()
+	entries, err := os.ReadDir("../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	guide := string(repository(t)[devGuide])
+	for _, e := range entries {
+		if !strings.Contains(guide, "](../../exchange/internal/"+e.Name()+") |") {
+			t.Errorf("the map in %s lacks exchange/internal/%s", devGuide, e.Name())
 		}
 	}
 }

@@ -50,3 +50,21 @@ func testVariables(t *testing.T, tags string) (found []string) {
 	}
 	return found
 }
+
+func TestGoLibraryStandsAlone(t *testing.T) {
+	t.Parallel()
+	const allowed = `exchange exchange/api exchange/cases exchange/client exchange/lang exchange/matches policy/matter
+		crypto/canon crypto/gm crypto/httpsig crypto/internal/armor ledger/checkpoint ledger/merkle
+		github.com/emmansun/gmsm/... github.com/tjfoc/gmsm/... golang.org/x/crypto/... golang.org/x/text/...
+		github.com/fxamacker/cbor/... github.com/x448/float16 github.com/standard-webhooks/...`
+	out, code := output(t, "../../../..", nil, "go", "list", "-deps", "-f", "{{if .Module}}{{.ImportPath}}{{end}}",
+		"./exchange/client")
+	if code != 0 || !strings.Contains(out, "xinqiao/exchange/client") {
+		t.Fatalf("go list exits with %d: %s", code, out)
+	}
+	for pkg := range strings.FieldsSeq(out) {
+		if !matches(strings.TrimPrefix(pkg, module), allowed) {
+			t.Errorf("the Go library depends on %s", pkg)
+		}
+	}
+}
