@@ -41,7 +41,7 @@ func CheckRecordKinds(t *testing.T, n *Node) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantGenerated(t, "internal/rollback/repeat.json", `(?s).+`, string(raw)+"\n")
+	wantGenerated(t, "rollback/repeat.json", `(?s).+`, string(raw)+"\n")
 	for page, l := range map[string]lang.Language{"backup.md": lang.EN, "backup.zh-CN.md": lang.ZH} {
 		table := restoreTable(owners, l)
 		header, _, _ := strings.Cut(table, "\n")

@@ -13,7 +13,7 @@ import (
 )
 
 // Config configures one of the department's own systems: exactly one kind, and the settings that all kinds share.
-// A new kind gets a field here, and a case in Config.kind and in Sources.open.
+// A new kind gets a field here, and a case in Config.kind, Sources.open and Config.AllowsPlaintext.
 type Config struct {
 	// Within bounds a lookup, waiting included: 5s when left out, 10s at most.
 	Within   time.Duration    `yaml:"within,omitempty"`
