@@ -26,9 +26,12 @@ func (c *Client) CallEndpoint(ctx context.Context, key, system, endpoint string,
 	got, err := c.do(ctx, call{method: http.MethodPost, path: path, key: cmp.Or(key, NewKey()), body: values,
 		plain: true, media: anyMedia, writes: true, pends: true})
 	var result exchange.EndpointResult
+	code := got.header.Get(api.ErrorHeader)
 	if err == nil {
 		result, err = toEndpointResult(got)
-	} else if code := got.header.Get(api.ErrorHeader); code != "" && failedByTemplate(got) {
+	} else if code == string(exchange.CodeContentType) {
+		err = hasTemplates("nothing was requested")
+	} else if code != "" && failedByTemplate(got) {
 		err = hasTemplates("the call ended with " + code)
 	}
 	result.ID = cmp.Or(result.ID, got.header.Get(api.ExchangeHeader))
@@ -44,7 +47,7 @@ func failedByTemplate(got attempt) bool {
 
 func hasTemplates(consequence string) *exchange.Error {
 	return &exchange.Error{Kind: exchange.Unsupported, Code: exchange.CodeEndpoint, Op: "client",
-		Msg:  "the endpoint has templates, whose responses this library cannot read: " + consequence,
+		Msg:  "the endpoint has templates, which this library cannot use: " + consequence,
 		Hint: "call an endpoint without templates; if the result has an ID, Answer returns the response to this call"}
 }
 

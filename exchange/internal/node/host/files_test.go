@@ -28,19 +28,19 @@ var notPaths = map[string]string{
 	"source.ColumnContract": "Groups HouseholdInForce HouseholdNotInForce InForce NoEnd NoValue NotInForce " +
 		"RealValues Unconfirmed",
 	"source.Contract":  "IgnoredSheets Sheets",
-	"source.Database":  "Masking Replica RowLimit RowSecurity",
+	"database.Config":  "Masking Replica RowLimit RowSecurity",
 	"source.Documents": "Codes Column Country",
-	"source.Gateway":   "ID Scheme ServiceID",
-	"source.Login": "Body Embed ExpiresAt ExpiresIn Form Found Headers Method Path Refused Token URL " +
+	"service.Gateway":  "ID Scheme ServiceID",
+	"service.Login": "Body Embed ExpiresAt ExpiresIn Form Found Headers Method Path Refused Token URL " +
 		"Unavailable",
 	"source.Options": "Codes DateOrder NotSubjects OtherNames OtherSubjects Zone",
-	"source.Paging":  "Cursor Last Total",
-	"source.Query":   "About Masking RowSecurity SQL Scan State Warnings",
-	"source.Question": "About AsOf Body Embed Fields Form Found Headers Ignore Method Milliseconds None " +
+	"service.Paging": "Cursor Last Total",
+	"database.Query": "About Masking RowSecurity SQL Scan State Warnings",
+	"service.Item": "About AsOf Body Embed Fields Form Found Headers Ignore Method Milliseconds None " +
 		"Optional Path Record Subject WrongName",
-	"source.Service":     "Encoding Found Headers None URL",
-	"source.Signature":   "Encoding Hash Key Text",
-	"source.Table":       "About Encoding Fields File Sheet Subject",
+	"service.Config":     "Encoding Found Headers None URL",
+	"service.Signature":  "Encoding Hash Key Text",
+	"export.Table":       "About Encoding Fields File Sheet Subject",
 	"stamping.Authority": "Hash Policy URL User",
 	"syslog.Collector":   "Address Framing",
 	"webhook.Config":     "URL",

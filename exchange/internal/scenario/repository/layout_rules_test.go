@@ -103,8 +103,9 @@ func doors() map[string][]string {
 		"plugin":            {},
 		"unsafe":            {},
 		"math/rand":         packages(`demo`),
+		// for jitter, samples and what to prove; never for a secret
 		"math/rand/v2": packages(`
-			exchange/client demo exchange/testkit/loopback supply/source/... node/standby ledger/bench`), // jitter, samples, and what to prove; no secret is drawn from it
+			exchange/client demo exchange/testkit/loopback supply/source/... node/standby ledger/bench`),
 		"testing": packages(`
 			crypto/canon/golden crypto/keyring/sdftest scenario/nodetest exchange/testkit/wait scenario/e2etest
 			scenario/heirtest supply/source/internal/sourcetest casework/casefile/casefiletest`),

@@ -53,7 +53,7 @@ func (s *Service) Expire(ctx context.Context) error {
 
 func (s *Service) expire(t records.Timer) ([]records.Change, error) {
 	r, err := s.load(t.Key)
-	if err == errNoMatch { // the node stopped while it prepared the match
+	if err == ErrNoMatch { // the node stopped while it prepared the match
 		return s.files.remove(matchFolder(t.Key).all())
 	} else if err != nil {
 		return nil, err
@@ -77,8 +77,8 @@ func (s *Service) expire(t records.Timer) ([]records.Change, error) {
 		return append(append(hits, rest...), s.matches.Unset(r.key), s.due.Done(r.key)), err
 	}
 	if isOpen(r.State) {
-		r.stop(errTooLate)
-		r.note(errTooLate)
+		r.stop(ErrTooLate)
+		r.note(ErrTooLate)
 	}
 	stored, err := s.changesOf(r, 0)
 	return append(append(hits, stored...), s.ends.Set(records.Timer{At: end.Add(recordLife), Key: r.key})), err

@@ -7,13 +7,13 @@ import (
 
 // Errors of the requester's side.
 var (
-	errNoMatch error = &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
+	ErrNoMatch error = &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
 		Msg: "this caller has no such match", Hint: "check the ID; a node keeps a match for 30 days after its end"}
-	errTooLate error = &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeExpired,
+	ErrTooLate error = &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeExpired,
 		Msg: "the match did not finish in time, and its roll was deleted", Hint: hintRestart}
-	errNoAccess error = &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeCredentials,
+	ErrNoAccess error = &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeCredentials,
 		Msg: "the calling system has lost its access", Hint: hintRestart}
-	errSignAgain error = &exchange.Error{Kind: exchange.Expired, Code: exchange.DenyUnsigned,
+	ErrSignAgain error = &exchange.Error{Kind: exchange.Expired, Code: exchange.DenyUnsigned,
 		Msg:  "the signatures expired, or were used up, before the admission arrived",
 		Hint: "have both officers sign the match again"}
 )

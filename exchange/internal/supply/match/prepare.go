@@ -55,7 +55,7 @@ func (s *Service) Prepare(ctx context.Context, by matches.Caller, key string, f 
 	}
 	defer s.member.DB.Lock(r.folder().lockName())()
 	switch known, err := s.load(r.key); {
-	case err == errNoMatch:
+	case err == ErrNoMatch:
 	case err != nil:
 		return none, err
 	case known.Input == r.Input:

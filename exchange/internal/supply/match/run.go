@@ -68,11 +68,11 @@ func (s *Service) step(ctx context.Context, r *record) error {
 	defer cancel()
 	switch {
 	case !s.cfg.MayAsk(r.System):
-		return errNoAccess
+		return ErrNoAccess
 	case r.confirming():
 		return s.confirmSome(ctx, r)
 	case !s.member.Clock().Before(r.Expires):
-		return errTooLate
+		return ErrTooLate
 	case r.State == matches.Admitting:
 		return s.admit(ctx, r)
 	case r.State == matches.Sending:
@@ -87,7 +87,7 @@ func (r *record) stop(cause error) {
 	switch {
 	case r.confirming():
 		r.Confirmation.Running = false
-	case cause == errSignAgain:
+	case cause == ErrSignAgain:
 		r.State = matches.Prepared
 		r.Signatures = nil
 	case exchange.Is(cause, exchange.Denied):

@@ -133,7 +133,7 @@ func (s *Service) load(key []byte) (*record, error) {
 		return nil, err
 	}
 	if !found {
-		return nil, errNoMatch
+		return nil, ErrNoMatch
 	}
 	r := &record{key: key}
 	return r, json.Unmarshal(raw, r)
@@ -141,7 +141,7 @@ func (s *Service) load(key []byte) (*record, error) {
 
 func (s *Service) find(by matches.Caller, id string) (*record, error) {
 	if !exchange.ValidID(id) {
-		return nil, errNoMatch
+		return nil, ErrNoMatch
 	}
 	key, err := s.keyOf(by, id)
 	if err != nil {

@@ -26,7 +26,7 @@ func (s *Service) admit(ctx context.Context, r *record) error {
 	switch {
 	case err != nil && strings.HasPrefix(exchange.AsError(err).Pointer, "/signatures"),
 		slices.Equal(policy.Codes(a.Reasons), []exchange.Code{exchange.DenyUnsigned}):
-		return errSignAgain
+		return ErrSignAgain
 	case err != nil:
 		return err
 	}

@@ -64,7 +64,7 @@ func (s *Service) List(_ context.Context, by matches.Caller) ([]matches.Match, e
 	for _, key := range keys {
 		if r, err := s.load(key); err == nil {
 			list = append(list, s.summary(r))
-		} else if err != errNoMatch {
+		} else if err != ErrNoMatch {
 			return nil, err
 		}
 	}
