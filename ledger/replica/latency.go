@@ -61,7 +61,7 @@ func (p *writeLatency) now() (mean time.Duration, slow bool) {
 // yield hands leadership over when this node's disk is slow, and not again
 // before yieldPause is over.
 func (r *Replica) yield() {
-	mean, slow := r.pace.now()
+	mean, slow := r.latency.now()
 	if !slow || !r.yielded.IsZero() && time.Since(r.yielded) < yieldPause {
 		return
 	}
@@ -77,16 +77,16 @@ func (r *Replica) yield() {
 // timed measures what reaches the disk.
 type timed struct {
 	raftLog
-	pace *writeLatency
-	stop func(point string) // Config.Crash, which may delay
+	latency *writeLatency
+	stop    func(point string) // Config.Crash, which may delay
 }
 
 // StoreLogs implements raft.LogStore.
 func (t timed) StoreLogs(logs []*raft.Log) error {
-	t.pace.writing.Store(true)
-	defer t.pace.writing.Store(false)
+	t.latency.writing.Store(true)
+	defer t.latency.writing.Store(false)
 	began := time.Now()
-	defer func() { t.pace.took(time.Since(began)) }()
+	defer func() { t.latency.took(time.Since(began)) }()
 	t.stop("log-before-write")
 	if err := t.raftLog.StoreLogs(logs); err != nil {
 		return err

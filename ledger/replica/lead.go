@@ -61,7 +61,7 @@ func (r *Replica) lead(ctx context.Context) {
 		case <-tick.C:
 		}
 	}
-	r.pace.reset()
+	r.latency.reset()
 	r.mu.Lock()
 	if ctx.Err() == nil {
 		r.leading.Store(true)

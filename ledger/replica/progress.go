@@ -12,5 +12,5 @@ func (r *Replica) Progress(leaderCommit uint64) (position uint64, pending bool) 
 		leaderCommit = r.raft.LastIndex()
 	}
 	behind := r.raft.CommitIndex() < leaderCommit && !r.fetching.Load()
-	return r.fsm.finished.Load(), behind || r.pace.writing.Load() || r.fsm.applying.Load()
+	return r.fsm.finished.Load(), behind || r.latency.writing.Load() || r.fsm.applying.Load()
 }

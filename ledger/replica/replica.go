@@ -166,7 +166,7 @@ type Replica struct {
 	once    sync.Once
 	workers sync.WaitGroup
 
-	pace     writeLatency
+	latency  writeLatency
 	mute     mute
 	fetching atomic.Bool // the ledger is being fetched up to a snapshot
 	yielded  time.Time   // when this node last handed over for its disk; the leader's duties alone use it
@@ -324,7 +324,7 @@ func (r *Replica) openStores(logger hclog.Logger) (s stores, err error) {
 		return s, err
 	}
 	r.fsm = newFSM(r.applier, r.fault, r.done)
-	g := &guard{WAL: timed{r.log, &r.pace, r.cfg.Crash}, applied: &r.fsm.delivered, kept: kept, votes: s.votes,
+	g := &guard{WAL: timed{r.log, &r.latency, r.cfg.Crash}, applied: &r.fsm.delivered, kept: kept, votes: s.votes,
 		self: r.cfg.Self, addr: string(r.cfg.Self), fault: r.fault, crash: r.cfg.Crash}
 	g.dir = dir
 	s.logs, err = raft.NewLogCache(logCache, boundaryLog{g, s.snapshots})

@@ -61,7 +61,7 @@ func (r *Replica) Stats() Stats {
 	if first, err := r.log.FirstIndex(); err == nil && first > 0 {
 		s.LogEntries = s.LastIndex + 1 - min(first, s.LastIndex+1)
 	}
-	s.LogWrite, _ = r.pace.now()
+	s.LogWrite, _ = r.latency.now()
 	if at := r.raft.LastContact(); !at.IsZero() && r.raft.State() != raft.Leader {
 		s.LastContact = time.Since(at)
 	}

@@ -167,11 +167,11 @@ func (w *walk) stand(now certifies) {
 		}
 		b, _ := hex.DecodeString(c.Fingerprint) // checked with the manifest
 		print := gm.Digest(b)
-		switch s := w.standing[print]; {
+		switch s := w.certStatus[print]; {
 		case now.prints[print]:
-			w.standing[print] = certStatus{listed: true}
+			w.certStatus[print] = certStatus{listed: true}
 		case !s.out:
-			w.standing[print] = certStatus{listed: s.listed, out: true, end: now.from}
+			w.certStatus[print] = certStatus{listed: s.listed, out: true, end: now.from}
 		}
 	}
 }
@@ -181,7 +181,7 @@ func (w *walk) stand(now certifies) {
 func (w *walk) checkLastOfRange() error {
 	w.newest = time.UnixMilli(w.time).UTC()
 	return w.checkLast(func(_ exchange.Dept, fingerprint gm.Digest) (uint64, bool) {
-		s := w.standing[fingerprint]
+		s := w.certStatus[fingerprint]
 		return s.end, w.Next == w.head.Size && s.listed && s.out
 	})
 }

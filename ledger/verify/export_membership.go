@@ -17,8 +17,8 @@ import (
 // Membership follows a ledger to write its membership history, with which the founding trust file proves evidence
 // after members and certificates have changed. It is safe for concurrent use.
 type Membership struct {
-	engine   gm.Engine
-	founding int // frames of the genesis
+	engine    gm.Engine
+	bootstrap int // frames of the genesis
 
 	mu        sync.Mutex
 	pool      certPool
@@ -52,7 +52,7 @@ type approval struct {
 
 // NewMembership returns a Membership for a ledger whose genesis has so many frames.
 func NewMembership(e gm.Engine, genesisFrames int) *Membership {
-	return &Membership{engine: e, founding: genesisFrames, needed: genesisFrames, pool: certPool{},
+	return &Membership{engine: e, bootstrap: genesisFrames, needed: genesisFrames, pool: certPool{},
 		current: newCosignerSet()}
 }
 
@@ -93,10 +93,10 @@ func (m *Membership) addChange(c change, authorityFrame int, at time.Time) {
 		if m.current.pending[c.author] { // it becomes a witness
 			m.waiting = append(m.waiting, unapproved{len(m.changes), m.current.clone()})
 		}
-	case authorityFrame > m.founding && !sameSigners:
+	case authorityFrame > m.bootstrap && !sameSigners:
 		m.needed, m.changed = authorityFrame, at
 		m.waiting = append(m.waiting, unapproved{len(m.changes), m.current.clone()})
-	case authorityFrame > m.founding && memberName(m.changes, c.dept()) != memberName([]change{c}, c.dept()):
+	case authorityFrame > m.bootstrap && memberName(m.changes, c.dept()) != memberName([]change{c}, c.dept()):
 		m.needed = authorityFrame
 		m.changed = at
 	}
@@ -163,7 +163,7 @@ func (m *Membership) Complete(head checkpoint.Note) (complete bool, changed time
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	leaves := m.leaves(m.needed)
-	unchanged := m.needed <= m.founding && len(m.own) == 0
+	unchanged := m.needed <= m.bootstrap && len(m.own) == 0
 	complete = unchanged || leaves[len(leaves)-1] < head.Size &&
 		(len(m.waiting) == 0 || m.approvedBy(head) == 0) &&
 		!slices.ContainsFunc(m.approvals, func(a approval) bool { return a.note.Size > head.Size })
@@ -239,7 +239,7 @@ func (m *Membership) upTo(size uint64, full bool) (leaves []uint64, notes []chec
 	if i >= 0 && m.authority[i].seq <= frames {
 		frames = m.authority[i].seq - 1 // only whole frames
 	}
-	if !full && frames <= m.founding && (len(m.own) == 0 || m.own[0] >= size) {
+	if !full && frames <= m.bootstrap && (len(m.own) == 0 || m.own[0] >= size) {
 		return nil, nil
 	}
 	leaves = slices.DeleteFunc(m.leaves(frames), func(index uint64) bool { return index >= size })

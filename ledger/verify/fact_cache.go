@@ -23,12 +23,12 @@ const fileRangeFacts = "range/facts.parts"
 // file, some hundred bytes for each, and what they say only of those that were needed last.
 type factCache struct {
 	*verifier
-	first    uint64                  // of the range: facts in front are in a file of their own
-	list     []shelved               // in order
-	named    map[factName][]int      // the versions of a fact, in order
-	urgent   map[exchange.Dept][]int // emergencies and their reviews, by who acted on them
-	signers  keys
-	rejudged Reevaluation
+	first        uint64                  // of the range: facts in front are in a file of their own
+	list         []shelved               // in order
+	named        map[factName][]int      // the versions of a fact, in order
+	urgent       map[exchange.Dept][]int // emergencies and their reviews, by who acted on them
+	signers      keys
+	reevaluation Reevaluation
 
 	mu     sync.Mutex // protects what follows
 	near   map[uint64]ledger.Recorded
@@ -37,7 +37,7 @@ type factCache struct {
 
 func newFactCache(v *verifier, first uint64) *factCache {
 	return &factCache{verifier: v, first: first, named: map[factName][]int{}, urgent: map[exchange.Dept][]int{}, signers: keys{known: map[string]known{}},
-		rejudged: Reevaluation{Gaps: map[Gap]uint64{}}, near: map[uint64]ledger.Recorded{}}
+		reevaluation: Reevaluation{Gaps: map[Gap]uint64{}}, near: map[uint64]ledger.Recorded{}}
 }
 
 type factName struct {
@@ -299,11 +299,11 @@ type Wrong struct {
 func (s *factCache) note(index uint64, v verdict) {
 	switch {
 	case v.err == nil && v.gap == "":
-		s.rejudged.Judged++
+		s.reevaluation.Judged++
 	case v.err == nil:
-		s.rejudged.Gaps[v.gap]++
+		s.reevaluation.Gaps[v.gap]++
 	default:
-		if s.rejudged.Wrong++; len(s.rejudged.First) < maxWrong {
+		if s.reevaluation.Wrong++; len(s.reevaluation.First) < maxWrong {
 			w := Wrong{Entry: index, Detail: v.err.Error()}
 			if why, ok := errors.AsType[*Failure](v.err); ok {
 				w.Reason, w.Detail = why.Reason, ""
@@ -311,7 +311,7 @@ func (s *factCache) note(index uint64, v verdict) {
 					w.Detail = why.Err.Error()
 				}
 			}
-			s.rejudged.First = append(s.rejudged.First, w)
+			s.reevaluation.First = append(s.reevaluation.First, w)
 		}
 	}
 }
@@ -321,7 +321,7 @@ func (s *factCache) note(index uint64, v verdict) {
 func (v *verifier) summariseDecisions() error {
 	r := Reevaluation{Gaps: map[Gap]uint64{}}
 	if v.cache != nil {
-		r = v.cache.rejudged
+		r = v.cache.reevaluation
 	}
 	if first := r.First; len(first) > 0 {
 		return fail(first[0].Reason, rangeLeaf(first[0].Entry), "%d of %d decisions failed re-evaluation: %s", r.Wrong,

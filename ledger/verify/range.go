@@ -56,7 +56,7 @@ type walk struct {
 	counts map[exchange.Dept]uint64 // of their authors
 	cache  *factCache               // facts, if decisions are to be made again
 
-	standing map[gm.Digest]certStatus // of the certificates in the file
+	certStatus map[gm.Digest]certStatus // of the certificates in the file
 }
 
 // chained is a department's last frame.
@@ -68,7 +68,7 @@ type chained struct {
 // checkRange proves all leaves of a range: each as its author's, and together as the ledger's.
 func (v *verifier) checkRange() error {
 	w := walk{verifier: v, Range: *v.manifest.Range, keys: keys{known: map[string]known{}}, chains: map[exchange.Dept]chained{}, counts: map[exchange.Dept]uint64{},
-		standing: map[gm.Digest]certStatus{}}
+		certStatus: map[gm.Digest]certStatus{}}
 	if err := w.readProof(); err != nil {
 		return err
 	}
@@ -354,7 +354,7 @@ func (w *walk) follow(s seen) error {
 		}
 		w.frame, w.pos, w.time = leaf.Frame, leaf.Pos, leaf.Time
 	}
-	if c := w.standing[body.Cert]; c.out && !again {
+	if c := w.certStatus[body.Cert]; c.out && !again {
 		return signedAfter(dept, body.Cert, c.end)
 	}
 	return nil

@@ -122,7 +122,7 @@ func check(first, second gm.Engine, file io.ReaderAt, size int64, t Trust, o Opt
 			r.List = v.list
 		}
 		if s.name == "decisions" && v.cache != nil {
-			r.Wrong = v.cache.rejudged.First
+			r.Wrong = v.cache.reevaluation.First
 		}
 		return r, err
 	}

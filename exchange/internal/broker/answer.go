@@ -21,7 +21,7 @@ const (
 // has authenticated. The result is an encoded reply for the requester's [Broker.Ask].
 //
 // A denial and "no record" are replies too: they pass through the same steps, so they are signed and recorded. Only
-// denials beyond denialQuota become errors; see countDenial. An error means that nothing was released.
+// denials beyond fair.DenialShare become errors; see countDenial. An error means that nothing was released.
 func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) (_ []byte, err error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), holderTimeout) // finish even if the requester leaves
 	defer cancel()

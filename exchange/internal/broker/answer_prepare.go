@@ -65,7 +65,7 @@ func (x *incoming) buildResponse(entry ledger.ID, d evaluation, r result) (p pre
 	if resp.Certificate, err = x.certifyRecord(d, resp); err != nil {
 		return p, err
 	}
-	msg, err := local.Sign(key, domainResponse, resp)
+	msg, err := local.Sign(key, decision.DomainResponse, resp)
 	if err != nil {
 		return p, err
 	}

@@ -57,7 +57,7 @@ func (r *recordedReply) decrypt(p *local.Member, holder decision.Party) (resp de
 			return resp, invalidReply(exchange.CodeEnvelope, "cannot decrypt the response", err)
 		}
 	}
-	if _, err := p.VerifyMessage(holder, r.entry.Author, domainResponse, msg, &resp, p.Clock()); err != nil {
+	if _, err := p.VerifyMessage(holder, r.entry.Author, decision.DomainResponse, msg, &resp, p.Clock()); err != nil {
 		return resp, invalidReply(exchange.CodeSignature, "the holder's signature is invalid", err)
 	}
 	r.signed = msg

@@ -16,10 +16,7 @@ import (
 )
 
 const (
-	// denialQuota is how many denials to one requester have an entry of their own within a window; the rest has one
-	// together. Systems that have not used up their share get more, up to fair.DenialQuota.
-	denialQuota  = fair.DenialShare
-	denialWindow = fair.DenialWindow
+
 	// summariseEvery bounds how long a window that has ended waits for its summary.
 	summariseEvery = 5 * time.Second
 )
@@ -54,11 +51,11 @@ func readTallyKey(key []byte) (requester exchange.Dept, window int64, ok bool) {
 	return exchange.Dept(key[:at]), int64(binary.BigEndian.Uint64(key[at+1:])), true
 }
 
-func windowOf(t time.Time) int64 { return t.UnixMilli() / denialWindow.Milliseconds() }
+func windowOf(t time.Time) int64 { return t.UnixMilli() / fair.DenialWindow.Milliseconds() }
 
 func windowEnd(job jobs.Job[[]byte]) time.Time {
 	_, window, _ := readTallyKey(job.Key)
-	return local.FromMillis((window + 1) * denialWindow.Milliseconds())
+	return local.FromMillis((window + 1) * fair.DenialWindow.Milliseconds())
 }
 
 // tallyLock guards the windows of a requester. No department's name begins with
@@ -68,7 +65,7 @@ func tallyLock(requester exchange.Dept) string { return "\x00denials\x00" + stri
 // countDenial keeps a flood of denials from filling the ledger. It returns nil if this denial gets its own entry.
 // Beyond the quota it returns an error for the requester, and the denial is recorded in a later summary.
 func (b *Broker) countDenial(requester exchange.Dept, request gm.Digest, withinShare bool) error {
-	quota := uint64(denialQuota)
+	quota := uint64(fair.DenialShare)
 	if withinShare {
 		quota = fair.DenialQuota
 	}
@@ -102,7 +99,7 @@ func (b *Broker) countDenial(requester exchange.Dept, request gm.Digest, withinS
 	b.member.Crash("holder-after-count")
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeQuota, Op: "broker.Answer",
 		Msg: fmt.Sprintf("more than %d requests of this department were denied within %v; "+
-			"this one will be counted on the ledger, as number %d", quota, denialWindow, t.Counted),
+			"this one will be counted on the ledger, as number %d", quota, fair.DenialWindow, t.Counted),
 		Hint: "find out why the earlier requests were denied; " +
 			"denials are reported individually again after that period"}
 }
@@ -133,8 +130,8 @@ func (b *Broker) sumUp(ctx context.Context, requester exchange.Dept, window int6
 		return err
 	}
 	if t.Counted > 0 {
-		from := window * denialWindow.Milliseconds()
-		to := from + denialWindow.Milliseconds()
+		from := window * fair.DenialWindow.Milliseconds()
+		to := from + fair.DenialWindow.Milliseconds()
 		e := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindDenied, ID: t.Entry, Author: b.member.Self, Origin: to,
 			Denied: &ledger.Denials{Requester: requester, From: from, To: to, Count: t.Counted, Chain: t.Chain}}
 		b.member.Crash("holder-before-summary")

@@ -44,8 +44,8 @@ func (w *world) denials(to exchange.Dept) (n int) {
 
 // spendShare has the requester's system "counter" use up its share of denials.
 func (w *world) spendShare() {
-	w.flood(asker, "share", denialQuota, gm.Digest{})
-	for range denialQuota {
+	w.flood(asker, "share", fair.DenialShare, gm.Digest{})
+	for range fair.DenialShare {
 		w.sites[asker].broker.denialShares.Recorded("counter", holder, w.now())
 	}
 }
@@ -72,7 +72,7 @@ func (w *world) flood(from exchange.Dept, name string, n int, chain gm.Digest) (
 // later ends the window; the authority's word carries the ledger's clock over.
 func (w *world) later() {
 	w.t.Helper()
-	w.advance(denialWindow)
+	w.advance(fair.DenialWindow)
 	w.decree(ledger.FactChange{Type: ledger.FactMember, Key: "elsewhere", Action: ledger.Set, Content: canon.MustMarshal(ledger.Member{Name: "elsewhere"})})
 }
 
@@ -89,10 +89,10 @@ func TestFloodOfDenials(t *testing.T) {
 		first, chain := w.flood(asker, "first", flood/2, gm.Digest{})
 		s.restart()
 		second, chain := w.flood(asker, "second", flood/2, chain)
-		if got := w.denials(asker); got != denialQuota || first+second != flood-denialQuota {
+		if got := w.denials(asker); got != fair.DenialShare || first+second != flood-fair.DenialShare {
 			t.Errorf("%d denials with an entry, %d counted", got, first+second)
 		}
-		if got := s.ledger.Size() - before; got != denialQuota {
+		if got := s.ledger.Size() - before; got != fair.DenialShare {
 			t.Errorf("%d leaves", got)
 		}
 		if got := s.broker.Denials(); got.Counted != flood/2 || got.Summarised != 0 {
@@ -107,7 +107,7 @@ func TestFloodOfDenials(t *testing.T) {
 			t.Errorf("another department: %d counted, %d with an entry", counted, w.denials(other))
 		}
 		// What was denied with an entry is answered again without being counted.
-		if counted, _ := w.flood(asker, "first", denialQuota, gm.Digest{}); counted != 0 {
+		if counted, _ := w.flood(asker, "first", fair.DenialShare, gm.Digest{}); counted != 0 {
 			t.Errorf("%d repeated denials are counted again", counted)
 		}
 		w.ok(s.broker.summarise(t.Context()))
@@ -118,13 +118,13 @@ func TestFloodOfDenials(t *testing.T) {
 		for range 2 {
 			w.ok(s.broker.summarise(t.Context()))
 		}
-		want := ledger.Denials{Requester: asker, From: w.base.UnixMilli(), To: w.base.Add(denialWindow).UnixMilli(), Count: flood - denialQuota, Chain: chain}
+		want := ledger.Denials{Requester: asker, From: w.base.UnixMilli(), To: w.base.Add(fair.DenialWindow).UnixMilli(), Count: flood - fair.DenialShare, Chain: chain}
 		for _, at := range w.order {
 			if got := w.summaries(at); len(got) != 1 || got[0] != want {
 				t.Errorf("%s: %+v, want %+v", at, got, want)
 			}
 		}
-		if got := s.broker.Denials(); got.Summarised != flood-denialQuota {
+		if got := s.broker.Denials(); got.Summarised != flood-fair.DenialShare {
 			t.Errorf("figures: %+v", got)
 		}
 		if n := len(s.store.rows[store.KindDenials]); n != 0 {
@@ -185,7 +185,7 @@ func TestSummaryIsMadeOnce(t *testing.T) {
 			t.Parallel()
 			c.play(t, func(t *testing.T, w *world) {
 				s := w.sites[holder]
-				counted, chain := w.flood(asker, "flood", denialQuota+7, gm.Digest{})
+				counted, chain := w.flood(asker, "flood", fair.DenialShare+7, gm.Digest{})
 				w.later()
 				fail(w)
 				func() {
@@ -202,11 +202,11 @@ func TestSummaryIsMadeOnce(t *testing.T) {
 				w.setFate(nil)
 				s.restart()
 				// A clock that has gone back adds nothing to what may be on the ledger.
-				w.clock.Add(-denialWindow.Milliseconds())
+				w.clock.Add(-fair.DenialWindow.Milliseconds())
 				if n, _ := w.flood(asker, "back", 1, gm.Digest{}); n > 1 {
 					t.Errorf("%d counted", n)
 				}
-				w.clock.Add(denialWindow.Milliseconds())
+				w.clock.Add(fair.DenialWindow.Milliseconds())
 				w.ok(s.broker.summarise(t.Context()))
 				w.deliverLate()
 				var total uint64
@@ -235,7 +235,7 @@ func TestCountIsKeptBeforeTheAnswer(t *testing.T) {
 	t.Parallel()
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		s := w.sites[holder]
-		w.flood(asker, "flood", denialQuota+1, gm.Digest{})
+		w.flood(asker, "flood", fair.DenialShare+1, gm.Digest{})
 		s.once("holder-after-count", func() { panic("crash") })
 		func() {
 			defer func() { _ = recover() }()

@@ -43,9 +43,8 @@ func (b *Broker) overdue(from []byte, then time.Time, fn func(key []byte, until 
 const (
 	// disposeWithin is what whoever disposes of data each night may take.
 	disposeWithin = 24 * time.Hour
-	// certifyWithin is over how long certificates are spread.
-	certifyWithin = disposal.CertifyWithin
-	certifyEvery  = time.Second
+
+	certifyEvery = time.Second
 )
 
 // OverdueStats counts the answers whose time has been over for too long: those that this
@@ -144,7 +143,7 @@ func (b *Broker) Dispose(ctx context.Context, system string,
 	b.disposals.Notify(ctx, keys)
 	b.member.Trace(ctx)
 	b.member.Log.Info("data disposed of", "system", system, "accesses", len(f.Accesses), "how", string(f.How))
-	return exchange.Certified{By: b.member.Clock().Add(certifyWithin)}, nil
+	return exchange.Certified{By: b.member.Clock().Add(disposal.CertifyWithin)}, nil
 }
 
 // CertifyLoop appends the certificates of disposals when their time has come, until ctx ends.

@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/local"
+	"xinqiao/exchange/internal/privacy/disposal"
 	"xinqiao/ledger"
 )
 
@@ -31,7 +32,7 @@ func (w *world) overdueAt(dept exchange.Dept) (at []uint64) {
 // the certificates on the ledger to the holder's broker, as its node does.
 func (w *world) certified() (n int) {
 	w.t.Helper()
-	w.pass(certifyWithin)
+	w.pass(disposal.CertifyWithin)
 	w.ok(w.sites[asker].broker.certify(w.t.Context()))
 	w.delivered()
 	l := w.sites[holder].ledger
@@ -54,7 +55,7 @@ func TestDisposal(t *testing.T) {
 		a, early := w.asks(asker, "ZJ-1"), w.asks(asker, "ZJ-2")
 		b := w.sites[asker].broker
 		// The purpose is achieved.
-		if c, err := b.Dispose(t.Context(), "counter", exchange.DisposalForm{Accesses: []uint64{early.Receipt.Index}, How: exchange.Anonymised}); err != nil || !c.By.Equal(w.now().Add(certifyWithin)) {
+		if c, err := b.Dispose(t.Context(), "counter", exchange.DisposalForm{Accesses: []uint64{early.Receipt.Index}, How: exchange.Anonymised}); err != nil || !c.By.Equal(w.now().Add(disposal.CertifyWithin)) {
 			t.Fatalf("%+v %v", c, err)
 		}
 		w.certified()

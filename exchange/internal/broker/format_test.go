@@ -178,7 +178,7 @@ func TestFormatSignatures(t *testing.T) {
 				return local.OpenSigned(e, key.Public(), decision.DomainRequest, msg, &q)
 			}
 			var r decision.Response
-			return local.OpenSigned(e, key.Public(), domainResponse, msg, &r)
+			return local.OpenSigned(e, key.Public(), decision.DomainResponse, msg, &r)
 		}
 		for _, e := range []gm.Engine{gm.Emmansun(), gm.Tjfoc()} {
 			if err := open(e, msg); err != nil {
@@ -188,7 +188,7 @@ func TestFormatSignatures(t *testing.T) {
 			if err := canon.Unmarshal(msg, &s); err != nil {
 				t.Fatal(err)
 			}
-			for _, other := range []string{decision.DomainRequest, domainResponse, ledger.DomainFrame} {
+			for _, other := range []string{decision.DomainRequest, decision.DomainResponse, ledger.DomainFrame} {
 				if e.Verify(key.Public(), gm.Preimage(other, s.Body), s.Sig) != (other == domain) {
 					t.Errorf("%s, %s: the verdict in domain %s", name, e.Name(), other)
 				}

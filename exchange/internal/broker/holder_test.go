@@ -68,7 +68,7 @@ func (l lie) answer(ctx context.Context, w *world, msg []byte) ([]byte, error) {
 	if l.sealTo != "" {
 		to = w.members[l.sealTo]
 	}
-	answer := must[[]byte](w.t)(local.Sign(signer.keys, domainResponse, resp))
+	answer := must[[]byte](w.t)(local.Sign(signer.keys, decision.DomainResponse, resp))
 	if l.context == nil {
 		l.context = sealContext
 	}

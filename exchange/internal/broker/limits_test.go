@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/decision"
+	"xinqiao/exchange/internal/core/fair"
 	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -250,7 +251,7 @@ func TestGuessing(t *testing.T) {
 		w.hire(asker, authority.Operator{ID: handler, Role: "case_handler"}, authority.Operator{ID: reviewer, Role: "case_handler"},
 			authority.Operator{ID: boss, Role: "supervisor"})
 		for _, s := range []exchange.Subject{wife(), stranger()} {
-			w.pass(denialWindow) // or denials are only counted
+			w.pass(fair.DenialWindow) // or denials are only counted
 			answered := 0
 			for i := range 64 {
 				q := guessing(s, i)

@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/fair"
 	"xinqiao/exchange/internal/core/local"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -188,11 +189,11 @@ func TestNotRejudged(t *testing.T) {
 			s := w.sites[holder]
 			s.source.fail = &exchange.Error{Kind: exchange.Integrity}
 			must[exchange.Answer](t)(w.askWith("k", question(w.consent(5))))
-			_, _ = w.flood(asker, "noise", denialQuota+6, gm.Digest{})
+			_, _ = w.flood(asker, "noise", fair.DenialShare+6, gm.Digest{})
 			w.later()
 			w.ok(s.broker.summarise(t.Context()))
-			want := slices.Repeat([]string{"unread"}, denialQuota+1)
-			want[0], want[denialQuota] = "withheld", "7 counted"
+			want := slices.Repeat([]string{"unread"}, fair.DenialShare+1)
+			want[0], want[fair.DenialShare] = "withheld", "7 counted"
 			w.wantRejudged(w.draft(holder), want...)
 		})
 	})

@@ -41,7 +41,7 @@ func (w *world) denial(out []byte) decision.Response {
 		w.t.Fatal("the reply is not a denial")
 	}
 	var resp decision.Response
-	if err := local.OpenSigned(w.engine, w.sites[holder].generations()[0].keys.SignPublic(), domainResponse, r.Denial, &resp); err != nil {
+	if err := local.OpenSigned(w.engine, w.sites[holder].generations()[0].keys.SignPublic(), decision.DomainResponse, r.Denial, &resp); err != nil {
 		w.t.Fatal(err)
 	}
 	if resp.Outcome != exchange.Refused || resp.Presentation != nil || len(resp.Reasons) == 0 {

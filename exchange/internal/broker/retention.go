@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/exchange/internal/core/local"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/privacy/disposal"
 	"xinqiao/ledger"
 )
 
@@ -41,7 +42,7 @@ func (r *retention) received(key []byte) bool {
 
 func (r *retention) lateTimers(key []byte, until time.Time) []records.Timer {
 	if !r.received(key) {
-		until = until.Add(certifyWithin)
+		until = until.Add(disposal.CertifyWithin)
 	}
 	return []records.Timer{{At: until.Add(disposeWithin), Key: key}}
 }

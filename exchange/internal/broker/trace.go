@@ -50,7 +50,7 @@ func loggedID(req decision.Request) string {
 }
 
 // logAnswer writes the holder's one line for a request. A request that fails authentication gets it at the default
-// level only with a new ledger entry, so denialQuota also limits how many such lines a sender can cause.
+// level only with a new ledger entry, so fair.DenialShare also limits how many such lines a sender can cause.
 func (x *incoming) logAnswer(ctx context.Context, err error) {
 	if errors.Is(err, errWatchPermitted) { // no exchange has taken place
 		return

@@ -9,7 +9,6 @@ import (
 
 // Domains of what the parties sign to each other.
 const (
-	domainResponse   = decision.DomainResponse
 	domainAnnotation = "xinqiao/annotation/v1"
 	domainPiece      = "xinqiao/piece/v1"
 )
@@ -25,7 +24,7 @@ type reply struct {
 
 // sealContext binds a sealed response to its request and entry.
 func sealContext(request gm.Digest, entry ledger.ID) []byte {
-	return gm.Preimage(domainResponse, append(request[:], entry[:]...))
+	return gm.Preimage(decision.DomainResponse, append(request[:], entry[:]...))
 }
 
 // fitsRequest reports whether exactly a roll or a relationship is admitted, and a match gets its result, unless denied.

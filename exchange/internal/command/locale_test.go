@@ -115,12 +115,12 @@ func TestErrorsAreTranslated(t *testing.T) {
 
 func TestErrorsAreTranslatedByKey(t *testing.T) {
 	t.Parallel()
-	zh, exists := newLocale(t, "zh"), cli.Errorf("%s already exists", "my keys.xq")
+	zh, exists := newLocale(t, "zh"), exchange.Errorf("%s already exists", "my keys.xq")
 	read := &fs.PathError{Op: "read", Path: "a.pem", Err: io.EOF}
 	for err, want := range map[error]string{
 		exists: "my keys.xq 已存在",
 		read:   "读取 a.pem 失败：EOF",
-		cli.Errorf("request %d: %w", 2, errors.Join(exists, read)): "第 2 个请求：my keys.xq 已存在\n读取 a.pem 失败：EOF",
+		exchange.Errorf("request %d: %w", 2, errors.Join(exists, read)): "第 2 个请求：my keys.xq 已存在\n读取 a.pem 失败：EOF",
 		// These only resemble keys.
 		errors.New("my keys.xq already exists"):                           "",
 		errors.New("create keyring: create keys.xq: file already exists"): "",
@@ -140,7 +140,8 @@ func FuzzMessageKeepsArguments(f *testing.F) {
 	zh := newLocale(f, "zh")
 	f.Add("a (%s)\n$1")
 	f.Fuzz(func(t *testing.T, arg string) {
-		if got, want := zh.Translate(cli.Errorf("%q is not a number", arg)), fmt.Sprintf("%q 不是数字", arg); got != want {
+		if got, want := zh.Translate(exchange.Errorf("%q is not a number", arg)),
+			fmt.Sprintf("%q 不是数字", arg); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	})

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/deploy"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 )
 
@@ -34,7 +35,7 @@ func newManualCommand() *cobra.Command {
 			}
 			page, ok := readManual(args[0], chinese)
 			if !ok {
-				return cli.Exit(cli.ExitUsage, cli.Hint(cli.Errorf("the manual has no page %q", args[0]),
+				return cli.Exit(cli.ExitUsage, cli.Hint(exchange.Errorf("the manual has no page %q", args[0]),
 					"run xinqiao manual to list the pages"))
 			}
 			return cli.WriteRaw(cmd, page)

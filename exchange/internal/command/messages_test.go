@@ -38,10 +38,10 @@ var foreignSources = []string{"exchange", "exchange/internal/admin", "exchange/i
 	"exchange/matches", "ledger", "policy/catalogue", "policy/matter/matterfile"}
 
 // keyArgument gives the position of the key for each function that takes one.
-var keyArgument = map[string]int{"errors.New": 0, "Errorf": 0, "exchange.Errorf": 0, "exchange.Messagef": 0, "line": 0,
+var keyArgument = map[string]int{"errors.New": 0, "exchange.Errorf": 0, "exchange.Messagef": 0, "line": 0,
 	"l.Text": 0, "Sprintf": 1, "Notef": 1, "Outf": 1, "Usagef": 1, "Hint": 1, "Hintf": 1, "countArgs": 1, "Printf": 2,
 	"Showf": 2, "On": 2,
-	"Header": 2, "NextHeader": 2, "d.sayf": 0, "v.sayf": 0}
+	"Header": 2, "NextHeader": 2, "d.sprintf": 0, "v.sprintf": 0}
 
 // TestMessagesAreTranslated reads the commands' source, because no test runs every branch that prints something.
 func TestMessagesAreTranslated(t *testing.T) {
@@ -159,7 +159,7 @@ func (m messageSet) scan(dir string) {
 
 // isKeyed reports whether a function gives its text a key, outside the commands' own packages.
 func isKeyed(file, function string) bool {
-	return slices.Contains([]string{"exchange.Errorf", "d.sayf", "v.sayf"}, function) ||
+	return slices.Contains([]string{"exchange.Errorf", "d.sprintf", "v.sprintf"}, function) ||
 		function == "exchange.Messagef" && keyedFiles.MatchString(file)
 }
 
@@ -172,7 +172,7 @@ func (m messageSet) checkCall(call *ast.CallExpr, named namedStrings, where stri
 	i, takesKey := keyArgument[name]
 	switch {
 	case name == "fmt.Errorf" && named.value(call.Args[0]) != computed:
-		m.t.Errorf("%s: use cli.Errorf, which keeps the key", where)
+		m.t.Errorf("%s: use exchange.Errorf, which keeps the key", where)
 	case strings.HasPrefix(name, "fmt.Fprint") && len(call.Args) > 1 && hasWords(named.value(call.Args[1])):
 		m.t.Errorf("%s: print with cli.Printf, cli.Notef or cli.Header, which translate", where)
 	case takesKey && strings.HasSuffix(name, "Header"):

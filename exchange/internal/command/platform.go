@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 )
 
@@ -17,7 +18,7 @@ var linuxOnly = []string{"backup", "bench", "demo", "doctor", "init", "join", "k
 func checkPlatform(cmd *cobra.Command, goos string) error {
 	for c := cmd; goos != "linux" && c.HasParent(); c = c.Parent() {
 		if slices.Contains(linuxOnly, strings.TrimPrefix(c.CommandPath(), "xinqiao ")) {
-			return cli.Exit(cli.ExitUsage, cli.Hint(cli.Errorf("%s needs Linux", cmd.CommandPath()),
+			return cli.Exit(cli.ExitUsage, cli.Hint(exchange.Errorf("%s needs Linux", cmd.CommandPath()),
 				"run it on the node's host; see xinqiao manual operate/install"))
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/audit"
 	"xinqiao/exchange/internal/command/citizen"
 	"xinqiao/exchange/internal/command/govern"
@@ -82,9 +83,9 @@ func helpful(cmd *cobra.Command) {
 		if len(args) == 0 {
 			return cmd.Help()
 		}
-		err := cli.Errorf(`unknown command "%s %s"`, cmd.CommandPath(), args[0])
+		err := exchange.Errorf(`unknown command "%s %s"`, cmd.CommandPath(), args[0])
 		if near := cmd.SuggestionsFor(args[0]); len(near) > 0 {
-			err = cli.Errorf(`unknown command "%s %s"; did you mean %s?`, cmd.CommandPath(), args[0],
+			err = exchange.Errorf(`unknown command "%s %s"; did you mean %s?`, cmd.CommandPath(), args[0],
 				strings.Join(near, " or "))
 		}
 		return cli.UsageError(cmd, err)

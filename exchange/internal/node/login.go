@@ -20,13 +20,11 @@ type oneTime struct {
 	Code string `json:"code"`
 }
 
-const loginPath = signing.LoginPath
-
 // LogIn signs a node's challenge and returns a one-time link to its console. node is
 // the address of its HTTPS listener, https://host:port.
 func LogIn(ctx context.Context, c *http.Client, node string, by rule.Signer) (string, error) {
 	var got oneTime
-	host, err := adminauth.Send(ctx, c, node, loginPath, signing.LoginDomain, nil, by, &got)
+	host, err := adminauth.Send(ctx, c, node, signing.LoginPath, signing.LoginDomain, nil, by, &got)
 	return fmt.Sprintf("https://%s/console/login?code=%s", host, got.Code), err
 }
 

@@ -21,6 +21,7 @@ import (
 	"xinqiao/exchange/internal/node/proxy"
 	"xinqiao/exchange/internal/node/query"
 	"xinqiao/exchange/internal/node/status"
+	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/exchange/internal/server"
 	"xinqiao/exchange/lang"
@@ -89,7 +90,7 @@ func (n *Node) openWeb(ctx context.Context) (err error) {
 	mux.Handle("GET /{$}", http.RedirectHandler("/console/", http.StatusSeeOther))
 	mux.Handle("GET /docs", docs)
 	mux.Handle("GET /docs.css", docs)
-	mux.HandleFunc("POST "+loginPath, n.serveLogin)
+	mux.HandleFunc("POST "+signing.LoginPath, n.serveLogin)
 	mux.HandleFunc("POST "+suspendPath, n.serveSuspension)
 	secure := h.WebTLS()
 	secure.GetConfigForClient = n.webTLS

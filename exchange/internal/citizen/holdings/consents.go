@@ -60,9 +60,9 @@ func (s *Service) Withdraw(ctx context.Context, who citizen.Login, id string) (c
 	if err != nil || f == nil {
 		return citizen.Consent{}, cmp.Or(err, notFound("consent"))
 	}
-	c, granteeErr := call[citizen.Consent](ctx, s.cfg.Network, f.Grantee, who, opWithdraw, id)
+	c, granteeErr := call[citizen.Consent](ctx, s.cfg.Network, f.Grantee, who, citizen.OpWithdraw, id)
 	if err = granteeErr; err != nil {
-		c, err = call[citizen.Consent](ctx, s.cfg.Network, f.Provider, who, opWithdraw, id)
+		c, err = call[citizen.Consent](ctx, s.cfg.Network, f.Provider, who, citizen.OpWithdraw, id)
 	}
 	switch {
 	case err == nil:

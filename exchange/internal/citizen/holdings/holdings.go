@@ -19,7 +19,7 @@ import (
 // The operations between members. Responses are JSON.
 const (
 	opConsents = "consents"
-	opWithdraw = citizen.OpWithdraw // the request is the consent's id
+	// the request is the consent's id
 	opCases    = "cases"
 	opDeposits = "deposits"
 	opOnHold   = "deposits-on-hold" // is about no person
@@ -44,7 +44,7 @@ type Service struct{ cfg Config }
 func New(cfg Config) *Service {
 	s := &Service{cfg}
 	handle(cfg.Network, opConsents, s.ownConsents)
-	handle(cfg.Network, opWithdraw, s.withdrawOwn)
+	handle(cfg.Network, citizen.OpWithdraw, s.withdrawOwn)
 	handle(cfg.Network, opCases, func(ctx context.Context, who citizen.Login, _ string) ([]casework.PartyCase, error) {
 		return cfg.Cases.OfPerson(ctx, who.Subject, citizen.MaxRecords)
 	})

@@ -91,7 +91,7 @@ func openComplaints(cmd *cobra.Command, export string) ([]exchange.OpenedComplai
 	}
 	var sealed []exchange.SealedComplaint
 	if err := json.Unmarshal(raw, &sealed); err != nil {
-		return nil, cli.Errorf("%s: %w", export, err)
+		return nil, exchange.Errorf("%s: %w", export, err)
 	}
 	keys, _, err := snapshot.OpenAuthority(cmd)
 	if err != nil {
@@ -100,7 +100,7 @@ func openComplaints(cmd *cobra.Command, export string) ([]exchange.OpenedComplai
 	list := make([]exchange.OpenedComplaint, len(sealed))
 	for i, s := range sealed {
 		if list[i], err = complaint.Open(gm.Emmansun(), keystore.AnyKey{Keys: keys}, s); err != nil {
-			return nil, cli.Errorf("decrypt complaint %q: %w", s.ID, err)
+			return nil, exchange.Errorf("decrypt complaint %q: %w", s.ID, err)
 		}
 	}
 	return list, nil

@@ -145,7 +145,7 @@ func (s *searchFlags) query(cmd *cobra.Command) (exchange.LedgerQuery, error) {
 	}
 	q.Subject, err = fileio.ReadSubject(cmd, s.subjectFile)
 	if err == nil && q.Subject == "" { // the search would return everybody's entries
-		err = cli.Errorf("%s is empty: write the subject's identifier into it", s.subjectFile)
+		err = exchange.Errorf("%s is empty: write the subject's identifier into it", s.subjectFile)
 	}
 	return q, err
 }
@@ -174,7 +174,7 @@ func parsePeriod(text string) (start, end time.Time, err error) {
 		return day, day.AddDate(0, 0, 1), nil
 	}
 	if start, err = time.Parse(time.RFC3339, text); err != nil {
-		err = cli.Errorf("invalid time %q: use the format 2026-11-23 or 2026-11-23T00:00:00+08:00", text)
+		err = exchange.Errorf("invalid time %q: use the format 2026-11-23 or 2026-11-23T00:00:00+08:00", text)
 	}
 	return start, start, err
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
@@ -177,7 +178,7 @@ fails.`,
 				err = tree.Includes(index, gm.Digest(hash))
 			}
 			if err != nil {
-				return cli.Exit(cli.ExitUnverified, cli.Errorf("not proven: %w", err))
+				return cli.Exit(cli.ExitUnverified, exchange.Errorf("not proven: %w", err))
 			}
 			cli.Outf(cmd, "proven under the head of %d entries of %s\n", tree.Size, tree.Origin)
 			return nil
@@ -223,11 +224,11 @@ func archiveAt(ctx context.Context, place string) archive.Get {
 		}
 		defer resp.Body.Close()
 		if resp.StatusCode != http.StatusOK {
-			return nil, cli.Errorf("%s: %s", path, resp.Status)
+			return nil, exchange.Errorf("%s: %s", path, resp.Status)
 		}
 		b, err := io.ReadAll(io.LimitReader(resp.Body, maxArchived+1))
 		if len(b) > maxArchived {
-			err = errors.Join(err, cli.Errorf("%s exceeds the size limit", path))
+			err = errors.Join(err, exchange.Errorf("%s exceeds the size limit", path))
 		}
 		return b, err
 	}

@@ -91,7 +91,7 @@ cannot be determined.`,
 			a.Restrict(q.Subject)
 			for _, name := range files {
 				if err := addDisclosure(a, name); err != nil {
-					return cli.Errorf("%s: %w", name, err)
+					return exchange.Errorf("%s: %w", name, err)
 				}
 			}
 			rows, err := a.Search(q)
@@ -107,7 +107,7 @@ cannot be determined.`,
 				printAudit(cmd, cmd.ErrOrStderr(), r)
 			}
 			if err == nil && !r.Complete() {
-				err = cli.Exit(cli.ExitUnverified, cli.Errorf("the result may be incomplete"))
+				err = cli.Exit(cli.ExitUnverified, exchange.Errorf("the result may be incomplete"))
 			}
 			return err
 		},

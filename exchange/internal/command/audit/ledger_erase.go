@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
@@ -75,7 +76,7 @@ func printErased(cmd *cobra.Command, list []admin.Ordered, text bool) error {
 		switch {
 		case o.Result == ledger.Rejected.String():
 			return cli.Exit(cli.ExitDenied,
-				cli.Hint(cli.Errorf("the ledger rejected the erasure in entry %d: %s", o.Index, o.Slot),
+				cli.Hint(exchange.Errorf("the ledger rejected the erasure in entry %d: %s", o.Index, o.Slot),
 					"only a party to the access or the sharing authority can erase its details"))
 		case text && o.Result == ledger.Committed.String():
 			cli.Outf(cmd, "erased here; entry %d notifies the other party\n", o.Index)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/localnode"
 	"xinqiao/exchange/internal/node/host"
@@ -112,11 +113,12 @@ func readElsewhere(ctx context.Context, path, bucket string, back bool, w io.Wri
 	}
 	switch exit.ExitCode() {
 	case cli.ExitUnverified, goCrashed:
-		return cli.Errorf("%w: %s", maintain.ErrDamaged, strings.TrimPrefix(first, maintain.ErrDamaged.Error()+": "))
+		return exchange.Errorf("%w: %s", maintain.ErrDamaged, strings.TrimPrefix(first,
+			maintain.ErrDamaged.Error()+": "))
 	case cli.ExitDenied:
 		return maintain.ErrRuns
 	}
-	return cli.Errorf("read %s in a subprocess: %w: %s", path, err, first)
+	return exchange.Errorf("read %s in a subprocess: %w: %s", path, err, first)
 }
 
 // goCrashed is how Go ends a process after a fault or a panic that nobody recovers.

@@ -76,7 +76,7 @@ func (f *erasureFlags) readOrCreate(cmd *cobra.Command, path, origin string, dep
 	case err == nil && f.reason == "":
 		return governance.ReadErasure(gm.Emmansun(), content)
 	case err == nil:
-		return none, cli.Errorf("%s exists: countersign it without --entry and --reason, or name a new file", path)
+		return none, exchange.Errorf("%s exists: countersign it without --entry and --reason, or name a new file", path)
 	case f.reason == "" || !errors.Is(err, fs.ErrNotExist):
 		return none, err
 	}

@@ -74,7 +74,7 @@ func readPosition(cmd *cobra.Command, evidence, out string) (verify.Position, er
 	}
 	position, err := verify.ReadPosition(f, info.Size())
 	if err != nil {
-		return verify.Position{}, cli.Errorf("%s: %w", evidence, err)
+		return verify.Position{}, exchange.Errorf("%s: %w", evidence, err)
 	}
 	return position, nil
 }

@@ -197,7 +197,7 @@ func parseSheet(text string) (api.SignedSheet, error) {
 	for word := range strings.FieldsFuncSeq(numbers, func(r rune) bool { return r == ',' || r == '，' || r == ' ' }) {
 		n, err := strconv.Atoi(word)
 		if err != nil {
-			return sheet, cli.Errorf("%q is not the number of a line", word)
+			return sheet, exchange.Errorf("%q is not the number of a line", word)
 		}
 		sheet.Agreed = append(sheet.Agreed, n)
 	}

@@ -61,7 +61,7 @@ func addNumbers(_ context.Context, _ *client.Client, form map[string]any) error 
 	names, _ := form["names"].([]cases.NameConfirmation)
 	numbers, _ := form["numbers"].(map[string]string)
 	delete(form, "numbers")
-	unpaired := cli.Errorf("give --confirm-name and --number-file together, for the same parties")
+	unpaired := exchange.Errorf("give --confirm-name and --number-file together, for the same parties")
 	if len(names) != len(numbers) {
 		return unpaired
 	}

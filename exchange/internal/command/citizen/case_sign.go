@@ -91,7 +91,7 @@ func signatureField() cli.Field {
 		return apiform.Each(func(file string) (s cases.Signature, err error) {
 			text, err := fileio.ReadText(cmd, file, cli.MaxBody)
 			if err == nil && json.Unmarshal(text, &s) != nil {
-				err = cli.Errorf("%s is not the output of xinqiao case sign", file)
+				err = exchange.Errorf("%s is not the output of xinqiao case sign", file)
 			}
 			return s, err
 		})(cmd, files)

@@ -103,7 +103,7 @@ output includes the consent's status and the nonce needed to withdraw it.`,
 			}
 			form := map[string]any{}
 			if err := json.Unmarshal(raw, &form); err != nil {
-				return cli.Errorf("%s: %w", args[0], err)
+				return exchange.Errorf("%s: %w", args[0], err)
 			}
 			var sign struct {
 				Nonce, NotBefore string

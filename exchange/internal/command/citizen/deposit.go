@@ -105,7 +105,7 @@ func uploadDepositFiles(ctx context.Context, c *client.Client, form map[string]a
 		}
 		value, err := sendFile(ctx, c, subject, exchange.Item(item), field.Value)
 		if err != nil {
-			return cli.Errorf("upload %s: %w", field.Value, err)
+			return exchange.Errorf("upload %s: %w", field.Value, err)
 		}
 		fields = append(fields, exchange.LicenceField{Field: field.Field, Value: value})
 	}

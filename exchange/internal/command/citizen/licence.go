@@ -52,11 +52,11 @@ identifier and signs the licence.`,
 			dec := json.NewDecoder(bytes.NewReader(text))
 			dec.DisallowUnknownFields()
 			if err := dec.Decode(&form); err != nil {
-				return cli.Hint(cli.Errorf("%s: %w", args[0], err),
+				return cli.Hint(exchange.Errorf("%s: %w", args[0], err),
 					"see the example in xinqiao manual integrate/licences")
 			}
 			if _, err := dec.Token(); !errors.Is(err, io.EOF) {
-				return cli.Errorf("decode %s: unexpected data after the JSON object", args[0])
+				return exchange.Errorf("decode %s: unexpected data after the JSON object", args[0])
 			}
 			if replaces != "" {
 				form.Replaces = replaces
@@ -176,7 +176,7 @@ func placeFile(cmd *cobra.Command, name string, f exchange.PartForm) (string, er
 	}
 	defer in.Close()
 	if f.Part, err = attachment.Describe(gm.Emmansun(), in); err != nil {
-		return "", cli.Errorf("%s: %w", name, err)
+		return "", exchange.Errorf("%s: %w", name, err)
 	}
 	if _, err := in.Seek(0, io.SeekStart); err != nil {
 		return "", err

@@ -62,7 +62,7 @@ func (f *licenceImport) run(cmd *cobra.Command, path string) error {
 	}
 	rows, err := licencetable.Table{Item: item, Kind: f.kind, Population: cfg.Population}.Read(cmd, raw)
 	if err != nil {
-		return cli.Errorf("%s: %w", path, err)
+		return exchange.Errorf("%s: %w", path, err)
 	}
 	if err := f.send(cmd, filepath.Base(path), rows); err != nil {
 		return cli.Hint(err, "import the same table again; licences already issued are unaffected")
@@ -76,7 +76,7 @@ func (f *licenceImport) run(cmd *cobra.Command, path string) error {
 			"Refused rows withhold \"no record\" until they are imported or dismissed: xinqiao licence refused\n")
 	}
 	if refused > 0 {
-		return cli.Hint(cli.Errorf("%d of %d rows are refused", refused, len(rows)),
+		return cli.Hint(exchange.Errorf("%d of %d rows are refused", refused, len(rows)),
 			"fix those rows, then import the same table again")
 	}
 	return nil
@@ -130,7 +130,7 @@ func (f *licenceImport) entry(cmd *cobra.Command, cfg host.Config) (exchange.Cat
 			return e.CatalogueItem, nil
 		}
 	}
-	return exchange.CatalogueItem{}, cli.Hintf(cli.Errorf("this department's catalogue has no %s", f.item),
+	return exchange.CatalogueItem{}, cli.Hintf(exchange.Errorf("this department's catalogue has no %s", f.item),
 		"see xinqiao catalogue list %s", string(cfg.Department))
 }
 

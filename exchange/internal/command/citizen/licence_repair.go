@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
 )
@@ -30,7 +31,7 @@ or import those licences again, unchanged. The exit code is 1 while any is lost.
 				return err
 			}
 			if lost.Count > 0 {
-				return cli.Hint(cli.Errorf("licences or deposits that still cannot be served: %d", lost.Count),
+				return cli.Hint(exchange.Errorf("licences or deposits that still cannot be served: %d", lost.Count),
 					"issue the licences again, and withdraw the deposits: xinqiao manual operate/backup")
 			}
 			cli.Notef(cmd, "No licence or deposit is lost. xinqiao doctor checks the other files.\n")

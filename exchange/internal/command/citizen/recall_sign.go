@@ -89,7 +89,7 @@ func (f *recallFlags) readOrCreate(cmd *cobra.Command, path, origin string, hold
 	case err == nil && f.item+f.to == "":
 		return governance.ReadRecall(gm.Emmansun(), content)
 	case err == nil:
-		return none, cli.Errorf("%s exists: countersign it without --item and --to, or name a new file", path)
+		return none, exchange.Errorf("%s exists: countersign it without --item and --to, or name a new file", path)
 	case f.item == "" || !errors.Is(err, fs.ErrNotExist):
 		return none, err
 	case f.load != 0:
@@ -98,11 +98,11 @@ func (f *recallFlags) readOrCreate(cmd *cobra.Command, path, origin string, hold
 	now := time.Now()
 	form := exchange.RecallForm{Item: exchange.Item(f.item), To: now, Reason: f.reason}
 	if form.From, err = (normalize.Format{}).Time(f.from); err != nil {
-		return none, cli.Errorf("--from: %w", err)
+		return none, exchange.Errorf("--from: %w", err)
 	}
 	if f.to != "" {
 		if form.To, err = (normalize.Format{}).Time(f.to); err != nil {
-			return none, cli.Errorf("--to: %w", err)
+			return none, exchange.Errorf("--to: %w", err)
 		}
 		if !strings.Contains(f.to, ":") && form.To.Before(now) { // a whole day, as far as it has passed
 			form.To = form.To.Add(min(24*time.Hour, now.Sub(form.To)))
@@ -120,7 +120,7 @@ func (f *recallFlags) createForLoad(cmd *cobra.Command, origin string, holder ex
 	now := time.Now()
 	form, found := governance.RecallOfLoad(history, f.load, now)
 	if !found {
-		return none, cli.Errorf("entry %d is not a load of %s", f.load, f.item)
+		return none, exchange.Errorf("entry %d is not a load of %s", f.load, f.item)
 	}
 	form.Reason = f.reason
 	return governance.NewRecall(gm.Emmansun(), origin, holder, form, now)

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/crypto/cert"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/ca"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/joinfile"
@@ -45,7 +46,7 @@ func readApplicant(path, origin string, approved []string, now time.Time) (*appl
 		err = a.readCSRs(request, approved)
 	}
 	if err != nil {
-		return nil, cli.Errorf("%s: %w", path, err)
+		return nil, exchange.Errorf("%s: %w", path, err)
 	}
 	a.fingerprint, err = request.Fingerprint()
 	return a, err
@@ -62,10 +63,11 @@ func (a *applicant) readCSRs(request joinfile.File, approved []string) error {
 			*csr, err = cert.ParseCSR(der)
 		}
 		if err != nil {
-			return cli.Errorf("%s: %w", name, err)
+			return exchange.Errorf("%s: %w", name, err)
 		}
 		if csr.Dept != string(a.Dept) {
-			return cli.Exit(cli.ExitDenied, cli.Errorf("the %s request is for %s, not %s", csr.Usage, csr.Dept, a.Dept))
+			return cli.Exit(cli.ExitDenied, exchange.Errorf("the %s request is for %s, not %s", csr.Usage, csr.Dept,
+				a.Dept))
 		}
 		if refused := refusedHosts(*csr, approved); len(refused) > 0 {
 			return cli.Exit(cli.ExitDenied, unapprovedHosts(csr.Usage, refused))

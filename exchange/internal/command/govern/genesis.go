@@ -65,7 +65,7 @@ func (f *genesisFlags) run(cmd *cobra.Command, requests []string) error {
 	}
 	path := filepath.Join(f.out, pki.GenesisFile)
 	if _, err := os.Stat(path); err == nil {
-		return cli.Hint(cli.Errorf("%s already exists", path),
+		return cli.Hint(exchange.Errorf("%s already exists", path),
 			"choose another directory, or remove the file if no node has ever started with it")
 	}
 	if f.charter == "" {

@@ -79,7 +79,7 @@ func (f *genesisFlags) readApplicants(cmd *cobra.Command, requests []string, now
 			return nil, cli.Usagef(cmd, "two requests are from %s", a.Dept)
 		}
 		if err := governance.CheckAddresses(a.Dept, a.Member, members); err != nil {
-			return nil, cli.Errorf("%s: %w", path, err)
+			return nil, exchange.Errorf("%s: %w", path, err)
 		}
 		if a.Member.Voter = len(f.voters) == 0 || slices.Contains(f.voters, string(a.Dept)); a.Member.Voter {
 			voters++
@@ -92,7 +92,7 @@ func (f *genesisFlags) readApplicants(cmd *cobra.Command, requests []string, now
 		}
 	}
 	if voters != 3 && voters != 5 && voters != 7 {
-		return nil, cli.UsageError(cmd, cli.Hint(cli.Errorf("%d members would vote: want 3, 5 or 7", voters),
+		return nil, cli.UsageError(cmd, cli.Hint(exchange.Errorf("%d members would vote: want 3, 5 or 7", voters),
 			"give at least three requests, and choose the voters with --voters"))
 	}
 	return applicants, nil
@@ -126,7 +126,7 @@ func (f *genesisFlags) certifyAll(
 	defer store.Close()
 	keys, err := keystore.OpenOrCreate(cmd, cli.Flag(cmd, "keyring"), passphrase)
 	if err != nil {
-		return nil, cli.Errorf("open the authority's keyring: %w", err)
+		return nil, exchange.Errorf("open the authority's keyring: %w", err)
 	}
 	bootstrap.Root = store.Root().DER()
 	if err := authorityCertificates(filepath.Dir(cli.Flag(cmd, "keyring")), store, keys, bootstrap); err != nil {
@@ -149,7 +149,7 @@ func authorityCertificates(dir string, store *ca.Store, keys *keyring.Keyring, t
 	_, err := os.Stat(filepath.Join(dir, pki.SignFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		if !store.IsRoot() {
-			return cli.Hintf(cli.Errorf("%s has no certificates of the authority", dir),
+			return cli.Hintf(exchange.Errorf("%s has no certificates of the authority", dir),
 				"issue them with the root CA: xinqiao pki issue --ca ROOT --dept authority --keyring FILE --out %s",
 				dir)
 		}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/core/governance"
@@ -94,7 +95,7 @@ func submitted(cmd *cobra.Command, list []admin.Ordered, err error) error {
 			cli.Outf(cmd, "entry %s at %d: %s %s\n", o.Entry, o.Index, o.Result, o.Slot)
 		}
 		if o.Result != ledger.Committed.String() && err == nil {
-			err = cli.Hint(cli.Errorf("entry %s is %s: %s", o.Entry, o.Result, o.Slot),
+			err = cli.Hint(exchange.Errorf("entry %s is %s: %s", o.Entry, o.Result, o.Slot),
 				"the snapshot is out of date; take a new one (xinqiao member list) and sign the change again")
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
@@ -103,11 +104,11 @@ func (f *admitFlags) run(cmd *cobra.Command, request string, now time.Time) erro
 
 func (f *admitFlags) check(cmd *cobra.Command, s governance.Snapshot, a *applicant) error {
 	if f.digest != "" && !strings.EqualFold(f.digest, a.fingerprint) {
-		return cli.Exit(cli.ExitUnverified, cli.Hint(cli.Errorf("the request's hash is %s", a.fingerprint),
+		return cli.Exit(cli.ExitUnverified, cli.Hint(exchange.Errorf("the request's hash is %s", a.fingerprint),
 			"do not use the file; ask the department to resend it, and investigate how it was delivered"))
 	}
 	if was := s.Member(a.Dept); was.Active || was.Version > 0 {
-		return cli.Hint(cli.Errorf("%s is or was a member already", a.Dept),
+		return cli.Hint(exchange.Errorf("%s is or was a member already", a.Dept),
 			"change or readmit it with xinqiao member set")
 	}
 	if err := governance.CheckAddresses(a.Dept, a.Member, s.ActiveMembers()); err != nil {

@@ -90,7 +90,8 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 			"WARNING: the withdrawal of %s is not proven. Submit this change only if your own records confirm it.\n",
 			name)
 	} else if !was.Active && was.Version > 0 {
-		return cli.Hint(cli.Errorf("%w: the node reports %s as withdrawn, without proof", governance.ErrUnproven, name),
+		return cli.Hint(exchange.Errorf("%w: the node reports %s as withdrawn, without proof", governance.ErrUnproven,
+			name),
 			"if your records confirm the withdrawal, use --readmit with every setting; otherwise distrust the node")
 	}
 	next := was.Member
@@ -127,7 +128,7 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 	case (next.Standby.Raft == "") != (next.Standby.Peer == ""):
 		return cli.Usagef(cmd, "set both --standby-raft and --standby-peer, or make both empty")
 	case len(changes) == 0:
-		return cli.Hint(cli.Errorf("nothing to change for %s", name), "see xinqiao member list")
+		return cli.Hint(exchange.Errorf("nothing to change for %s", name), "see xinqiao member list")
 	}
 	if next.Raft != was.Raft || next.Peer != was.Peer || next.Standby != was.Standby || !was.Active {
 		if err := governance.CheckAddresses(was.Department, next, s.ActiveMembers()); err != nil {
@@ -173,7 +174,7 @@ func (f *memberFlags) appoint(cmd *cobra.Command, s governance.Snapshot, was gov
 		}
 		next.Administrators, err = s.AppointLost(gm.Emmansun(), was.Department, root, text, cli.Now(cmd))
 		if err != nil {
-			return cli.Errorf("%s: %w", f.administrators, err)
+			return exchange.Errorf("%s: %w", f.administrators, err)
 		}
 		cli.Notef(cmd, "WARNING: no administrator of %s has signed this. Confirm the new fingerprints with its head "+
 			"before you submit it. Every member will be alerted.\n", was.Department)
@@ -181,7 +182,7 @@ func (f *memberFlags) appoint(cmd *cobra.Command, s governance.Snapshot, was gov
 	}
 	next.Administrators, err = was.Appoint(gm.Emmansun(), s.Origin, text, cli.Now(cmd))
 	if err != nil {
-		return cli.Hint(cli.Errorf("%s: %w", f.administrators, err),
+		return cli.Hint(exchange.Errorf("%s: %w", f.administrators, err),
 			"to change existing administrators, two of them must sign an application: xinqiao admin apply")
 	}
 	return nil
@@ -214,7 +215,7 @@ func readPair(dept exchange.Dept, signFile, encFile string, now time.Time) (pair
 		}
 		id, err := cert.Inspect(der)
 		if err == nil && (id.Dept != string(dept) || id.Usage != usage || now.After(id.NotAfter)) {
-			err = cli.Hint(cli.Errorf("the %s certificate is %s's %s certificate until %s",
+			err = cli.Hint(exchange.Errorf("the %s certificate is %s's %s certificate until %s",
 				usage, id.Dept, id.Usage, cli.LocalTime(id.NotAfter)),
 				"use a valid certificate pair of this department")
 		}
@@ -238,7 +239,7 @@ func warnOfQuorum(cmd *cobra.Command, s governance.Snapshot, pending bool) {
 // of a number that gains nothing.
 func votersAfter(cmd *cobra.Command, s governance.Snapshot, dept exchange.Dept, votes bool) error {
 	if named := s.NamedWitnesses(); votes && named != nil && !slices.Contains(named, dept) {
-		return cli.Hint(cli.Errorf("%s is not a witness, so it cannot vote", dept),
+		return cli.Hint(exchange.Errorf("%s is not a witness, so it cannot vote", dept),
 			"name it first with xinqiao member witnesses")
 	}
 	n, now := 0, 0
@@ -258,7 +259,7 @@ func votersAfter(cmd *cobra.Command, s governance.Snapshot, dept exchange.Dept, 
 		cli.Notef(cmd, "%d members will vote, after a recovery: all of them are needed until there are 3.\n", n)
 	case n < 3 && n == now && votes: // it moves, or is certified anew
 	case n < 3 || n > 7:
-		return cli.Hint(cli.Errorf("%d members would vote: want 3, 5 or 7", n),
+		return cli.Hint(exchange.Errorf("%d members would vote: want 3, 5 or 7", n),
 			"to replace a voter, add the new vote first")
 	case n%2 == 0:
 		cli.Notef(cmd,
@@ -292,7 +293,7 @@ data until the authority sets new ones with xinqiao member set.`,
 				return err
 			}
 			if !active {
-				return cli.Hint(cli.Errorf("%s has no %s in force", args[0], t), "see xinqiao member list")
+				return cli.Hint(exchange.Errorf("%s has no %s in force", args[0], t), "see xinqiao member list")
 			}
 			if slices.Contains(s.NamedWitnesses(), was.Department) {
 				cli.Notef(cmd, "%s is a witness. Name another one in its place with xinqiao member witnesses.\n",

@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/ca"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
@@ -119,7 +120,7 @@ func (f *initFlags) initIssuing(cmd *cobra.Command, now time.Time) (err error) {
 	}
 	defer root.Close()
 	if f.under != "" && !root.IsRoot() {
-		return cli.Errorf("%w: %s is an issuing CA; --under requires the root", cert.ErrRequest, f.under)
+		return exchange.Errorf("%w: %s is an issuing CA; --under requires the root", cert.ErrRequest, f.under)
 	}
 	keys, files, err := f.create(passphrase, now)
 	if err != nil {

@@ -220,7 +220,7 @@ func (f *issueFlags) requests(cmd *cobra.Command, keys *keyring.Keyring) (ca.Pai
 func (f *issueFlags) accept(cmd *cobra.Command, usage cert.Usage, csr cert.CSR) error {
 	fmt.Fprintln(cmd.ErrOrStderr(), shownCSR(usage, csr))
 	if csr.Dept != f.dept {
-		return cli.Errorf("the %s request is for %s, not %s", usage, csr.Dept, f.dept)
+		return exchange.Errorf("the %s request is for %s, not %s", usage, csr.Dept, f.dept)
 	}
 	if refused := refusedHosts(csr, f.hosts); len(refused) > 0 {
 		return unapprovedHosts(usage, refused)
@@ -229,7 +229,7 @@ func (f *issueFlags) accept(cmd *cobra.Command, usage cert.Usage, csr cert.CSR) 
 }
 
 func unapprovedHosts(usage cert.Usage, refused []string) error {
-	return cli.Hintf(cli.Errorf("the %s request contains unapproved host names: %s", usage,
+	return cli.Hintf(exchange.Errorf("the %s request contains unapproved host names: %s", usage,
 		strings.Join(refused, ", ")),
 		"if these names belong to the department's node, approve them: --host %s", strings.Join(refused, " --host "))
 }
@@ -244,7 +244,7 @@ func writeCertificates(o *ca.Store, g ca.PairRequest, out string, now time.Time)
 		fileio.PublicFile(pki.EncFile, cert.EncodePEM(chains[cert.Encryption])),
 		fileio.PublicFile(ca.RootFile, cert.EncodePEM(o.Root().DER())))
 	if err != nil {
-		return cli.Errorf("write the registered certificates to %s: %w; fix this and issue them again", out, err)
+		return exchange.Errorf("write the registered certificates to %s: %w; fix this and issue them again", out, err)
 	}
 	return nil
 }
@@ -288,12 +288,12 @@ func (f *issueFlags) renew(cmd *cobra.Command, early bool, now time.Time) error 
 	defer o.Close()
 	current := o.Registry.Current(f.dept, now)
 	if len(current) == 0 {
-		return cli.Hint(cli.Errorf("this CA has no valid certificates of %s to renew", f.dept),
+		return cli.Hint(exchange.Errorf("this CA has no valid certificates of %s to renew", f.dept),
 			"issue new ones with xinqiao pki issue")
 	}
 	if last := current[0]; !early && last.Until.Sub(now) > last.Until.Sub(last.From)/2 {
 		return cli.Exit(cli.ExitDenied,
-			cli.Hint(cli.Errorf("certificate %s of %s is valid until %s: more than half of its validity remains",
+			cli.Hint(exchange.Errorf("certificate %s of %s is valid until %s: more than half of its validity remains",
 				last.Serial, f.dept, cli.LocalTime(last.Until)),
 				"use --early to renew anyway"))
 	}

@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/ca"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
@@ -58,10 +59,11 @@ func (l *licensedFlags) copies(sign, enc gm.PublicKey) ([]fileio.File, error) {
 		}
 		_, key, err := cert.InspectLicensed(der, one.usage)
 		if err != nil {
-			return nil, cli.Errorf("%s: %w", one.path, err)
+			return nil, exchange.Errorf("%s: %w", one.path, err)
 		}
 		if key != one.key {
-			return nil, cli.Hint(cli.Errorf("%s: %w: the keyring has a different %s key", one.path, pki.ErrLicensedKey,
+			return nil, cli.Hint(exchange.Errorf("%s: %w: the keyring has a different %s key", one.path,
+				pki.ErrLicensedKey,
 				one.usage),
 				"import the certified keys with xinqiao keyring import")
 		}
@@ -87,7 +89,7 @@ func (l *licensedFlags) read(path string, key gm.PublicKey) (leaf, between []byt
 		return nil, nil, err
 	}
 	if leaf, err = bundle.Leaf(key); err != nil {
-		return nil, nil, cli.Errorf("%s: %w", path, err)
+		return nil, nil, exchange.Errorf("%s: %w", path, err)
 	}
 	if l.chain != "" {
 		bundle, err = readBundle(l.chain)
@@ -111,7 +113,7 @@ func (l *licensedFlags) verify(cmd *cobra.Command, g ca.PairRequest, now time.Ti
 	}
 	if len(trusted.Roots) != 1 {
 		return nil,
-			cli.Errorf("%s: %w: want one root certificate, found %d", l.root, cert.ErrLicensed, len(trusted.Roots))
+			exchange.Errorf("%s: %w: want one root certificate, found %d", l.root, cert.ErrLicensed, len(trusted.Roots))
 	}
 	found := map[cert.Usage]*cert.Licensed{}
 	for _, one := range []struct {
@@ -127,11 +129,11 @@ func (l *licensedFlags) verify(cmd *cobra.Command, g ca.PairRequest, now time.Ti
 		}
 		licensed, key, err := cert.VerifyLicensed(trusted.Roots[0], leaf, between, one.Usage, now)
 		if err != nil {
-			return nil, cli.Errorf("%s: %w", one.path, err)
+			return nil, exchange.Errorf("%s: %w", one.path, err)
 		}
 		if key != one.Key {
 			return nil,
-				cli.Errorf("%s: %w: the request has a different %s key", one.path, pki.ErrLicensedKey, one.Usage)
+				exchange.Errorf("%s: %w: the request has a different %s key", one.path, pki.ErrLicensedKey, one.Usage)
 		}
 		found[one.Usage] = &licensed
 		cli.Notef(cmd, "licensed %s certificate %s: %s\n", one.Usage, licensed.Serial, licensed.Subject)

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/crypto/cert"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/ca"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
@@ -119,7 +120,7 @@ func listHints(cmd *cobra.Command, w io.Writer, dir string, reg *cert.Register, 
 	for _, der := range lists {
 		list, err := cert.InspectRevocations(der)
 		if err != nil {
-			return cli.Errorf("%s: %w", ca.CRLFile, err)
+			return exchange.Errorf("%s: %w", ca.CRLFile, err)
 		}
 		if list.NextUpdate.Sub(now) < pkiListNearEnd {
 			cli.Printf(cmd, w, "the revocation list is due for renewal on %s: xinqiao pki revoke --ca %s --refresh\n",

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/crypto/cert"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/pki"
@@ -57,7 +58,7 @@ func showFiles(cmd *cobra.Command, paths []string, now time.Time) error {
 		}
 		more, err := showFile(path, b, now)
 		if err != nil {
-			return cli.Errorf("%s: %w", path, err)
+			return exchange.Errorf("%s: %w", path, err)
 		}
 		rows = append(rows, more...)
 	}

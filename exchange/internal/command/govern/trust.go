@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
 )
@@ -43,7 +44,7 @@ A department that joined later does not count towards the trust file's quorum.`,
 				}
 				next, dept, err := t.Add(der, time.Now())
 				if err != nil {
-					return cli.Hintf(cli.Errorf("%s: %w", path, err),
+					return cli.Hintf(exchange.Errorf("%s: %w", path, err),
 						"xinqiao pki show %s shows the file's contents", path)
 				}
 				t = next

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/backupdir"
 	"xinqiao/exchange/internal/command/internal/cli"
@@ -142,7 +143,7 @@ func (f backupFlags) run(cmd *cobra.Command) error {
 			cli.Notef(cmd, "deleted %s\n", path)
 		}
 		if err != nil {
-			return cli.Errorf("delete older backups: %w", err)
+			return exchange.Errorf("delete older backups: %w", err)
 		}
 	}
 	return cli.ShowJSON(cmd, result)

@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/keystore"
@@ -90,7 +91,7 @@ func (f *importFlags) add(cmd *cobra.Command, now time.Time) error {
 	}
 	defer k.Close()
 	if _, err := k.AddEnveloped(der, now); err != nil {
-		return keystore.Advise(cli.Errorf("%s: %w", f.enveloped, err))
+		return keystore.Advise(exchange.Errorf("%s: %w", f.enveloped, err))
 	}
 	cli.Notef(cmd, "added the encryption key; %s\n", certifyNext(cmd))
 	return showKeys(cmd, k, f.Keyring, nil, now)

@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/keystore"
 )
@@ -67,12 +68,12 @@ func named(k *keyring.Keyring, name string) (keyring.Key, error) {
 			continue
 		}
 		if key.Public.IsZero() {
-			return key, cli.Errorf("cannot retire %s: it is a master key of kind %q, and stored data depends on it",
+			return key, exchange.Errorf("cannot retire %s: it is a master key of kind %q, and stored data depends on it",
 				name, key.Kind)
 		}
 		return key, nil
 	}
-	return keyring.Key{}, cli.Errorf("%w: %s", keyring.ErrNoKey, name)
+	return keyring.Key{}, exchange.Errorf("%w: %s", keyring.ErrNoKey, name)
 }
 
 // checkUnused refuses a key that is in use. Without any certificate it refuses the newest, which is in use after a
@@ -80,17 +81,18 @@ func named(k *keyring.Keyring, name string) (keyring.Key, error) {
 func checkUnused(use keyUse, key keyring.Key) error {
 	switch state := use.state(key); {
 	case !use.hasSibling(key):
-		return keystore.Advise(cli.Errorf("cannot retire %s: %w", key.ID, keyring.ErrLast))
+		return keystore.Advise(exchange.Errorf("cannot retire %s: %w", key.ID, keyring.ErrLast))
 	case state == keyActive:
-		err := cli.Errorf("cannot retire %s: the key is in use, according to %s", key.ID, use.certified[key.ID])
+		err := exchange.Errorf("cannot retire %s: the key is in use, according to %s", key.ID, use.certified[key.ID])
 		return cli.Hint(err,
 			"first install the certificate of another key, and run xinqiao renew; see xinqiao manual operate/keys")
 	case use.renewalPending:
-		err := cli.Errorf("cannot retire %s: the ledger may still need this key of the sharing authority", key.ID)
+		err := exchange.Errorf("cannot retire %s: the ledger may still need this key of the sharing authority", key.ID)
 		return cli.Hint(err,
 			"once the renewal is submitted, give a new snapshot (xinqiao member list -o json) with --standing")
 	case state == keyUnknown && use.newest(key):
-		return cli.Hint(cli.Errorf("cannot retire %s: it is the newest key of its kind, and may be in use", key.ID),
+		return cli.Hint(exchange.Errorf("cannot retire %s: it is the newest key of its kind, and may be in use",
+			key.ID),
 			"to show that it is not, give the node's configuration with --config, or the certificates with --cert")
 	}
 	return nil

@@ -10,6 +10,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/keystore"
 	"xinqiao/ledger"
@@ -124,10 +125,10 @@ func (f *rotateFlags) firstEpoch(now time.Time) error {
 	}
 	at, err := time.Parse("2006-01", f.from)
 	if err != nil {
-		return cli.Errorf("--from-epoch %s: want YYYY-MM", f.from)
+		return exchange.Errorf("--from-epoch %s: want YYYY-MM", f.from)
 	}
 	if ledger.Epoch(at) <= ledger.Epoch(now) {
-		return cli.Errorf("--from-epoch %s has already started: %w", f.from, keyring.ErrEpoch)
+		return exchange.Errorf("--from-epoch %s has already started: %w", f.from, keyring.ErrEpoch)
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/keystore"
 	"xinqiao/exchange/internal/command/internal/logs"
@@ -51,7 +52,7 @@ func serveKeys(ctx context.Context, f keystore.Flags, socket, engine string) err
 		return cli.Exit(cli.ExitUsage, err)
 	}
 	if err := gm.SelfTest(e); err != nil {
-		return cli.Errorf("self-test of the %s engine: %w", e.Name(), err)
+		return exchange.Errorf("self-test of the %s engine: %w", e.Name(), err)
 	}
 	l, err := keyring.Listen(socket)
 	if err != nil {

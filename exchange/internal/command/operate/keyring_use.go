@@ -105,10 +105,10 @@ func (u *keyUse) addCertificate(path string) error {
 	}
 	who, err := cert.Inspect(der)
 	if err != nil {
-		return cli.Errorf("%s: %w", path, err)
+		return exchange.Errorf("%s: %w", path, err)
 	}
 	if !u.add(hex.EncodeToString(who.Key.Bytes()), path) {
-		return cli.Errorf("the key of the certificate %s is not in this keyring: %w", path, keyring.ErrNoKey)
+		return exchange.Errorf("the key of the certificate %s is not in this keyring: %w", path, keyring.ErrNoKey)
 	}
 	u.authority = u.authority || who.Dept == string(exchange.Authority)
 	return nil

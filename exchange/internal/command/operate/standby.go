@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/node/host"
@@ -121,7 +122,8 @@ func awaitActive(cmd *cobra.Command, host ledger.Host) error {
 			}
 		}
 	}
-	return cli.Errorf("the ledger has made host %d active, but it does not serve yet: run xinqiao doctor there", host)
+	return exchange.Errorf("the ledger has made host %d active, but it does not serve yet: run xinqiao doctor there",
+		host)
 }
 
 func newStandbyPromote() *cobra.Command {

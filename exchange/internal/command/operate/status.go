@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/node/host"
@@ -66,11 +67,11 @@ func fetchStatus(ctx context.Context, cfg host.Config) (admin.ClusterStatus, err
 	case nodeIsStopped(err) && host.CheckProgram(cfg) != nil:
 		err = host.CheckProgram(cfg)
 	case nodeIsStopped(err):
-		err = cli.Hint(cli.Errorf("the node of %s is not running", cfg.Department),
+		err = cli.Hint(exchange.Errorf("the node of %s is not running", cfg.Department),
 			"systemctl status xinqiao shows whether it waits for disk space, its address or its keys. Otherwise "+
 				"start it (systemctl start xinqiao, or xinqiao serve); if it does not start, run xinqiao doctor")
 	case errors.Is(err, context.DeadlineExceeded):
-		err = cli.Hint(cli.Errorf("the node of %s is running but does not respond", cfg.Department),
+		err = cli.Hint(exchange.Errorf("the node of %s is running but does not respond", cfg.Department),
 			"check its log and the machine's load, then restart it")
 	}
 	return s, err

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/render"
@@ -97,7 +98,7 @@ no other node is needed. An invalid configuration changes nothing.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := cli.Call(cmd, admin.ReloadSystems(), admin.None{})
 			if err != nil {
-				return cli.Errorf("reload systems (the previous credentials still work): %w", err)
+				return exchange.Errorf("reload systems (the previous credentials still work): %w", err)
 			}
 			cli.Notef(cmd, "the node has read %s\n", c.File)
 			printHolds(cmd, cmd.ErrOrStderr(), c.Holds)

@@ -83,7 +83,7 @@ Run this on the administrator's own machine, not on the node.`,
 // applyFlags are a change of administrators as it is typed.
 type applyFlags struct {
 	keystore.Flags
-	dept, standing, add, since, out string
+	dept, snapshot, add, since, out string
 	leave                           []string
 	lostSigners                     bool
 }
@@ -110,7 +110,7 @@ replaces every owner and security administrator, and needs no second signer.`,
 	flags := cmd.Flags()
 	cli.OutputFlag(cmd)
 	flags.StringVar(&f.dept, "dept", "", "department ID")
-	flags.StringVar(&f.standing, "standing", "", "governance snapshot file (xinqiao member list -o json)")
+	flags.StringVar(&f.snapshot, "standing", "", "governance snapshot file (xinqiao member list -o json)")
 	flags.StringVar(&f.add, "add", "", "file with the enrolment lines of new administrators (xinqiao admin key)")
 	flags.StringArrayVar(&f.leave, "leave", nil, "ID of a departing administrator; repeatable")
 	flags.StringVar(&f.since, "since", "", "effective time, RFC 3339 (default: now)")
@@ -120,7 +120,7 @@ replaces every owner and security administrator, and needs no second signer.`,
 }
 
 func (f *applyFlags) run(cmd *cobra.Command, path string) error {
-	if f.lostSigners && path != "" || (path == "") == (f.standing == "" || f.dept == "" || f.out == "") {
+	if f.lostSigners && path != "" || (path == "") == (f.snapshot == "" || f.dept == "" || f.out == "") {
 		return cli.Usagef(cmd,
 			"the first signer must set --dept, --standing and --out; the second passes only the application file")
 	}

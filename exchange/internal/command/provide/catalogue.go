@@ -160,7 +160,7 @@ func findItem(cmd *cobra.Command, item, holder string) ([]governance.CatalogueEn
 		return string(e.Item) != item || holder != "" && string(e.Holder) != holder
 	})
 	if len(found) == 0 {
-		return nil, cli.Hint(cli.Errorf("no department lists %q", item), "see xinqiao catalogue list")
+		return nil, cli.Hint(exchange.Errorf("no department lists %q", item), "see xinqiao catalogue list")
 	}
 	return found, nil
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/workbook"
 	"xinqiao/exchange/internal/core/governance"
@@ -45,7 +46,7 @@ func withConversion(convert func(name string) (out []byte, items int, err error)
 			return err
 		}
 		if info, err := os.Stat(out); err == nil && (!replace || !info.Mode().IsRegular()) {
-			return cli.Hint(cli.Errorf("%s already exists", out), "choose another name, or set --replace")
+			return cli.Hint(exchange.Errorf("%s already exists", out), "choose another name, or set --replace")
 		}
 		// All members can read a catalogue, and the node's user must.
 		if err := durable.Replace(out, 0o644, durable.Bytes(content), nil); err != nil {

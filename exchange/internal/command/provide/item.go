@@ -99,12 +99,12 @@ func itemNameError(item string) error {
 	class, name, _ := strings.Cut(item, "/")
 	switch {
 	case strings.Count(item, "/") != 1:
-		return cli.Errorf("item %q is not CLASS/NAME: it needs one slash, as in civil/marriage-record", item)
+		return exchange.Errorf("item %q is not CLASS/NAME: it needs one slash, as in civil/marriage-record", item)
 	case !exchange.Dept(class).Valid():
-		return cli.Errorf("the class %q is invalid: "+
+		return exchange.Errorf("the class %q is invalid: "+
 			"use 2 to 32 lower-case letters, digits and hyphens, starting with a letter", class)
 	}
-	return cli.Errorf("the name %q is invalid: "+
+	return exchange.Errorf("the name %q is invalid: "+
 		"use 2 to 48 lower-case letters, digits and hyphens, starting with a letter", name)
 }
 
@@ -130,7 +130,7 @@ func addItem(cmd *cobra.Command, r itemdraft.Request) error {
 		return cli.Hint(err, "fix the existing catalogue and rules first")
 	}
 	if r.Provider = standing.Member(cfg.Department).USCC; r.Provider == "" {
-		return cli.Hint(cli.Errorf("no membership record found for %s", cfg.Department), "start the node first")
+		return cli.Hint(exchange.Errorf("no membership record found for %s", cfg.Department), "start the node first")
 	}
 	r.Config = cfg
 	r.Clock = time.Now
@@ -278,11 +278,12 @@ func publishItems(cmd *cobra.Command, _ []string) error {
 	}
 	change, err := cli.CallNode(cmd.Context(), cfg, admin.PublishCatalogue(), admin.None{})
 	if err != nil {
-		return cli.Errorf("publish the catalogue: %w", err)
+		return exchange.Errorf("publish the catalogue: %w", err)
 	}
 	rules, err := cli.CallNode(cmd.Context(), cfg, admin.PublishRules(), admin.None{})
 	if err != nil {
-		return cli.Hint(cli.Errorf("publish the rules: %w", err), "the catalogue is published; fix this and repeat")
+		return cli.Hint(exchange.Errorf("publish the rules: %w", err),
+			"the catalogue is published; fix this and repeat")
 	}
 	return cli.Show(cmd, map[string]any{"catalogue": change, "rules": rules}, func(w io.Writer) {
 		cli.Printf(cmd, w, "catalogue: ")

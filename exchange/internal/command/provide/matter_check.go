@@ -93,7 +93,7 @@ func reviewMatters(cmd *cobra.Command, texts map[string][]byte, drafts string) e
 		return err
 	}
 	if len(texts) == 0 {
-		return cli.Hint(cli.Errorf("%s has no definitions", governance.MattersDir(cfg.Rules)),
+		return cli.Hint(exchange.Errorf("%s has no definitions", governance.MattersDir(cfg.Rules)),
 			"write one: see xinqiao manual govern/matters")
 	}
 	files, err := matterfile.ParseBundle(cfg.Department, 0, texts)
@@ -181,7 +181,7 @@ func draftShareRequests(cmd *cobra.Command, dir string, files []matterfile.File,
 			}
 		}
 		if err != nil {
-			return cli.Errorf("write a share request: %w", err)
+			return exchange.Errorf("write a share request: %w", err)
 		}
 		requester, _ := d.Obtainer(need)
 		cli.Notef(cmd, "%s reviews the draft and sends it: xinqiao share request %s --document NUMBER\n", requester,

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/lang"
@@ -63,7 +64,7 @@ func newMatterShow() *cobra.Command {
 		RunE: cli.With(listMatters, func(cmd *cobra.Command, list []matter.Definition, args []string) error {
 			i := slices.IndexFunc(list, func(d matter.Definition) bool { return string(d.Matter) == args[0] })
 			if i < 0 {
-				return cli.Hint(cli.Errorf("no definition of matter %q is in force", args[0]),
+				return cli.Hint(exchange.Errorf("no definition of matter %q is in force", args[0]),
 					"list the matters with xinqiao matter list")
 			}
 			return cli.Show(cmd, list[i], func(w io.Writer) { printMatter(cmd, w, list[i]) })

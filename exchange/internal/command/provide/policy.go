@@ -108,7 +108,7 @@ func newPolicyExplain() *cobra.Command {
 				})
 			}
 			if strings.HasPrefix(strings.ToUpper(what), "XQ-DENY-") && cli.ConfigPath(cmd) == "" {
-				return cli.Errorf("%q is not a denial code", what)
+				return exchange.Errorf("%q is not a denial code", what)
 			}
 			book, _, err := readRules(cmd, "")
 			if err != nil {
@@ -121,7 +121,7 @@ func newPolicyExplain() *cobra.Command {
 				}
 			}
 			if len(said) == 0 && what != "" {
-				return cli.Hint(cli.Errorf("%q is neither a rule of this department nor a denial code", what),
+				return cli.Hint(exchange.Errorf("%q is neither a rule of this department nor a denial code", what),
 					"list the rules with xinqiao policy check")
 			}
 			return cli.Show(cmd, said, func(w io.Writer) {
@@ -196,7 +196,7 @@ validity. Comments, examples and the order of lists are ignored.`,
 			for i, dir := range args {
 				book, accesses, err := readRules(cmd, dir)
 				if err != nil {
-					return cli.Errorf("%s: %w", dir, err)
+					return exchange.Errorf("%s: %w", dir, err)
 				}
 				can[i], bundles[i] = accesses, rule.Bundle{Rules: book.Rules, Restrictions: &book.Restrictions}
 			}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/rostertable"
 	"xinqiao/exchange/internal/command/internal/snapshot"
@@ -104,7 +105,7 @@ func (f *rosterImport) run(cmd *cobra.Command, path string) error {
 		cli.Notef(cmd, "This removes over a tenth of the operators, and needs --keep-others or --remove %d\n", n)
 	case f.dryRun:
 	case unconfirmed:
-		return cli.Hintf(cli.Errorf("nothing was changed: the table would remove over a tenth of the operators"),
+		return cli.Hintf(exchange.Errorf("nothing was changed: the table would remove over a tenth of the operators"),
 			"if it lists only some of the staff, add --keep-others; if they have all left, add --remove %d", n)
 	case n+len(change.Added)+len(change.Changed) > 0:
 		cli.Notef(cmd, "Nobody's access changes until the roster is signed and published: xinqiao roster sign\n")

@@ -143,7 +143,7 @@ func newShareShow() *cobra.Command {
 					return cli.Show(cmd, s, func(w io.Writer) { printShare(cmd, w, s) })
 				}
 			}
-			return cli.Hint(cli.Errorf("share request %q not found", args[0]), "see xinqiao share list")
+			return cli.Hint(exchange.Errorf("share request %q not found", args[0]), "see xinqiao share list")
 		}),
 	}, snapshot.Flags)
 }
@@ -307,7 +307,7 @@ func signShareStep(cmd *cobra.Command, act governance.ShareAct) error {
 	}
 	_, changes, err := s.Shares.Act(act, exchange.Authority, cli.Now(cmd))
 	if err != nil {
-		return errors.Join(err, cli.Errorf("check its status with xinqiao share show %s", act.Request))
+		return errors.Join(err, exchange.Errorf("check its status with xinqiao share show %s", act.Request))
 	}
 	for _, c := range changes {
 		if c.Action == ledger.Withdraw {

@@ -63,12 +63,12 @@ The exit code is 1 if an item cannot be read, or some requests would be denied b
 				return err
 			}
 			if _, rows := render.SplitWithheld(withheld); len(rows) > 0 {
-				return cli.Hint(cli.Errorf("refused licence rows and unfinished imports: %d", len(rows)),
+				return cli.Hint(exchange.Errorf("refused licence rows and unfinished imports: %d", len(rows)),
 					"repair and import them, or see and dismiss them with xinqiao licence refused")
 			}
 			unreliable := len(cli.Filter(reports, func(r quality.Report) bool { return !r.Reliable() }))
 			if unreliable > 0 {
-				return cli.Hint(cli.Errorf("%d of %d items cannot be answered reliably", unreliable, len(reports)),
+				return cli.Hint(exchange.Errorf("%d of %d items cannot be answered reliably", unreliable, len(reports)),
 					"apply the remedies and check again; see xinqiao manual integrate/sources")
 			}
 			return nil
@@ -88,7 +88,7 @@ A new export needs no reload: the node loads it when its .sm3 file is written.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			reports, err := cli.Call(cmd, admin.ReloadSources(), admin.None{})
 			if err != nil {
-				return cli.Errorf("the sources were not reloaded: %w", err)
+				return exchange.Errorf("the sources were not reloaded: %w", err)
 			}
 			return showSourceReports(cmd, reports)
 		},

@@ -226,7 +226,7 @@ func (d copyDownload) readable(ctx context.Context) error {
 		return err
 	}
 	if !bytes.HasPrefix(archive.Bytes(), head) {
-		return cli.Hint(cli.Errorf("%s exists and is not a download of this copy", d.out), "choose another name")
+		return cli.Hint(exchange.Errorf("%s exists and is not a download of this copy", d.out), "choose another name")
 	}
 	return os.WriteFile(d.out, archive.Bytes(), 0o600)
 }

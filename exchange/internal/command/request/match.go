@@ -81,7 +81,7 @@ func readJSON(cmd *cobra.Command, path string, v any) error {
 		return err
 	}
 	if err := server.Decode(text, v); err != nil {
-		return cli.Errorf("%s: %w", path, err)
+		return exchange.Errorf("%s: %w", path, err)
 	}
 	return nil
 }

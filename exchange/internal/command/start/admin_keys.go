@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"xinqiao/exchange/internal/command/internal/cli"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/keystore"
 )
@@ -38,7 +38,7 @@ func (d adminKeys) enrol(cmd *cobra.Command) (list string, err error) {
 		}
 		keys, err := keystore.OpenOrCreate(cmd, f.Keyring, passphrase)
 		if err != nil {
-			return "", keystore.Advise(cli.Errorf("%s: %w", f.Keyring, err))
+			return "", keystore.Advise(exchange.Errorf("%s: %w", f.Keyring, err))
 		}
 		list += keystore.EnrolmentLine(role+"-1", role, keys)
 		keys.Close()

@@ -161,7 +161,8 @@ func (f *nodeInit) settle(cmd *cobra.Command) error {
 		{"advertise-raft", &f.advertise.Raft, cfg.Advertise.Raft}, {"advertise-peer", &f.advertise.Peer,
 			cfg.Advertise.Peer}} {
 		if *c.said != "" && *c.said != c.have {
-			return cli.UsageError(cmd, cli.Hintf(cli.Errorf("--%s is %s, but %s has %s", c.flag, *c.said, path, c.have),
+			return cli.UsageError(cmd, cli.Hintf(exchange.Errorf("--%s is %s, but %s has %s", c.flag, *c.said, path,
+				c.have),
 				"use another directory for another department; to change this node, edit %s", pki.ConfigFile))
 		}
 		*c.said = c.have
@@ -171,7 +172,7 @@ func (f *nodeInit) settle(cmd *cobra.Command) error {
 	}
 	f.data, f.advertise.Web = filepath.Dir(cfg.Data), cfg.Advertise.Web
 	if cfg.Keyring != filepath.Join(f.dir, ca.KeyringFile) {
-		return cli.Hint(cli.Errorf("%s keeps its keys in %s", path, cfg.Keyring),
+		return cli.Hint(exchange.Errorf("%s keeps its keys in %s", path, cfg.Keyring),
 			"create certificate requests for these keys with xinqiao pki csr")
 	}
 	if _, err := os.Stat(filepath.Join(f.dir, pki.AdmissionFile)); err == nil {
@@ -222,9 +223,9 @@ func (f *nodeInit) directories() error {
 		case err != nil:
 			return err
 		case !info.IsDir():
-			return cli.Errorf("%s is not a directory", dir)
+			return exchange.Errorf("%s is not a directory", dir)
 		case info.Mode().Perm()&0o077 != 0:
-			return cli.Hintf(cli.Errorf("%s is accessible to other users", dir),
+			return cli.Hintf(exchange.Errorf("%s is accessible to other users", dir),
 				"chmod 700 %s as the service user, then rerun this command", dir)
 		}
 		f.add(dir, "kept", "")
@@ -250,7 +251,7 @@ func (f *nodeInit) keyring(cmd *cobra.Command) (*keyring.Keyring, error) {
 				f.add(f.passphraseFile, "made", "")
 			}
 			if info, err := os.Stat(f.passphraseFile); err == nil && info.Mode().Perm()&0o077 != 0 {
-				return nil, cli.Hintf(cli.Errorf("%s is readable by other users", f.passphraseFile),
+				return nil, cli.Hintf(exchange.Errorf("%s is readable by other users", f.passphraseFile),
 					"chmod 600 %s, and put a new passphrase in it", f.passphraseFile)
 			}
 		}
@@ -262,7 +263,7 @@ func (f *nodeInit) keyring(cmd *cobra.Command) (*keyring.Keyring, error) {
 	defer clear(passphrase)
 	keys, err := keystore.OpenOrCreate(cmd, path, passphrase)
 	if err != nil {
-		return nil, keystore.Advise(cli.Errorf("%s: %w", path, err))
+		return nil, keystore.Advise(exchange.Errorf("%s: %w", path, err))
 	}
 	f.add(path, state, "")
 	return keys, nil

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/core/governance"
 )
@@ -43,7 +44,7 @@ func (f *nodeInit) checkAddresses(cmd *cobra.Command) error {
 				flag, listen)
 		}
 		if err := governance.CheckAddress(public); err != nil {
-			return cli.UsageError(cmd, cli.Hint(cli.Errorf("--%s: %w", flag, err),
+			return cli.UsageError(cmd, cli.Hint(exchange.Errorf("--%s: %w", flag, err),
 				"set --host to the name or address that others connect to"))
 		}
 		for _, other := range [][2]string{{listening[listen], listen}, {advertised[public], public}} {

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/crypto/cert"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/ca"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
@@ -116,7 +117,7 @@ func (f *nodeJoin) run(cmd *cobra.Command, now time.Time) error {
 		}
 	}
 	if len(missing) > 0 {
-		return cli.Hintf(cli.Errorf("missing files: %s", strings.Join(missing, ", ")),
+		return cli.Hintf(exchange.Errorf("missing files: %s", strings.Join(missing, ", ")),
 			"certificates come from the CA (xinqiao pki issue), genesis.json from the authority; xinqiao init --dir %s lists the files to send them", base)
 	}
 	j, err := maintain.CheckInvitation(cfg, in, strings.ToLower(f.digest), now)

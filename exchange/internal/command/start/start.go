@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"xinqiao/exchange/internal/command/internal/cli"
+	"xinqiao/exchange"
 )
 
 // Commands returns the commands of this help group. Some run other commands, in a tree that root makes.
@@ -31,7 +31,7 @@ func (newRoot program) run(ctx context.Context, stdin string, args ...string) ([
 	root.SetErr(io.Discard)
 	cmd, err := root.ExecuteContextC(ctx)
 	if err != nil {
-		err = cli.Errorf("%s: %w", cmd.CommandPath(), err)
+		err = exchange.Errorf("%s: %w", cmd.CommandPath(), err)
 	}
 	return out.Bytes(), err
 }

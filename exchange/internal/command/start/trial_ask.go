@@ -81,7 +81,7 @@ calls with curl. The script contains ID, but not the API token, and works for 30
 func trialQuery(cmd *cobra.Command, t *trial.Trial, item trialItem, id string, paramFlags []string) (q trial.Query,
 	err error) {
 	if item.IsMatch() {
-		return q, cli.Errorf("the item takes a whole roll: xinqiao trial match%s %s FILE",
+		return q, exchange.Errorf("the item takes a whole roll: xinqiao trial match%s %s FILE",
 			render.TrialDirFlag(t), item.Item)
 	}
 	params, err := apiform.ParseParams(paramFlags)
@@ -120,7 +120,7 @@ func trialQuery(cmd *cobra.Command, t *trial.Trial, item trialItem, id string, p
 		return q, nil
 	}
 	if !strings.Contains(item.statute, " ") {
-		return q, cli.Hint(cli.Errorf("the rule's statute %q names no article", item.statute),
+		return q, cli.Hint(exchange.Errorf("the rule's statute %q names no article", item.statute),
 			"in the rule, write the act, a space and the article; then repeat xinqiao trial share")
 	}
 	q.Statute = item.statute

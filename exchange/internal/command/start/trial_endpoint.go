@@ -124,7 +124,7 @@ func prepareCall(cmd *cobra.Command, t *trial.Trial, q trial.Query, e exchange.E
 }
 
 func refusedEndpoint(cause error) error {
-	return cli.Errorf("the endpoint is refused, and nothing was changed: %w", cause)
+	return exchange.Errorf("the endpoint is refused, and nothing was changed: %w", cause)
 }
 
 // installEndpoint adds the endpoint unless it exists, and puts it into force. After a failure node.yaml is as it was.

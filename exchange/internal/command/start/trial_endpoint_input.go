@@ -89,7 +89,7 @@ func checkRowsFit(item trialItem, views []exchange.View, template string) error 
 		return nil
 	}
 	return cli.Exit(cli.ExitUsage, cli.Hint(
-		cli.Errorf("%s is a list, but the template of --allowed has no part that repeats for each row", item.Item),
+		exchange.Errorf("%s is a list, but the template of --allowed has no part that repeats for each row", item.Item),
 		`in JSON, put the row's fields in an array; in XML, give the row's element the attribute xq-repeat="rows"`))
 }
 
@@ -106,7 +106,7 @@ func namedViews(views []exchange.View, template string) (named []exchange.View, 
 	known := slices.Concat(names, []string{"subject", "operator", "case", "authority", "supervisor"})
 	for _, name := range trial.Placeholders(template) {
 		if !strings.Contains(name, ".") && !slices.Contains(known, name) {
-			return nil, cli.Exit(cli.ExitUsage, cli.Errorf("the template of --allowed has {%s}, which is not a field "+
+			return nil, cli.Exit(cli.ExitUsage, exchange.Errorf("the template of --allowed has {%s}, which is not a field "+
 				"that the requester may read; those fields are: %s", name, strings.Join(names, ", ")))
 		}
 	}
@@ -126,10 +126,10 @@ func callerName(cmd *cobra.Command, t *trial.Trial, item trialItem, subject exch
 	case !needed && request != "":
 		return "", cli.Usagef(cmd, "--name needs {subject.name} in the template of --request")
 	case item.NameField == "" && item.Rows != nil:
-		return "", cli.Hint(cli.Errorf("%s is a list, and a list cannot check names", item.Item),
+		return "", cli.Hint(exchange.Errorf("%s is a list, and a list cannot check names", item.Item),
 			"to accept the name unchecked, write {echo.name} in place of {subject.name}, and omit --name")
 	case item.NameField == "":
-		return "", cli.Hint(cli.Errorf("%s cannot check names, because it has no nameField", item.Item),
+		return "", cli.Hint(exchange.Errorf("%s cannot check names, because it has no nameField", item.Item),
 			"repeat xinqiao item add with --replace --name-column COLUMN, and then xinqiao trial share; "+
 				"or, to accept the name unchecked, write {echo.name} in place of {subject.name}")
 	case given != "":
@@ -141,7 +141,7 @@ func callerName(cmd *cobra.Command, t *trial.Trial, item trialItem, subject exch
 	}
 	name, err := trial.SubjectName(holder, item.CatalogueItem, subject)
 	if err != nil {
-		return "", cli.Hint(cli.Errorf("cannot look up the subject's name: %w", err), "give the name with --name")
+		return "", cli.Hint(exchange.Errorf("cannot look up the subject's name: %w", err), "give the name with --name")
 	}
 	if name == "" {
 		cli.Notef(cmd, "The holder's file has no name for this subject, so the call uses %s. See --name.\n",

@@ -100,7 +100,7 @@ func readTrialItem(cmd *cobra.Command, t *trial.Trial, name string) (item trialI
 		}
 	}
 	if len(item.views) == 0 {
-		return item, cli.Hint(cli.Errorf("no rule gives %s to the requester; the holder's items are: %s",
+		return item, cli.Hint(exchange.Errorf("no rule gives %s to the requester; the holder's items are: %s",
 			name, cli.Dash(strings.Join(names, ", "))), "add it with xinqiao item add")
 	}
 	return item, nil
@@ -117,7 +117,7 @@ func requireShared(cmd *cobra.Command, t *trial.Trial, item trialItem) error {
 		return err
 	}
 	if !slices.ContainsFunc(published, func(c exchange.CatalogueItem) bool { return c.Item == item.Item }) {
-		return cli.Errorf("share the item first: xinqiao trial share%s %s", render.TrialDirFlag(t), item.Item)
+		return exchange.Errorf("share the item first: xinqiao trial share%s %s", render.TrialDirFlag(t), item.Item)
 	}
 	return nil
 }

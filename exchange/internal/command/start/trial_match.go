@@ -41,7 +41,7 @@ func matchTrial(cmd *cobra.Command, t *trial.Trial, name, file string, layout ma
 		return err
 	}
 	if !item.IsMatch() {
-		return cli.Hint(cli.Errorf("%s is for single requests, not for matches", name),
+		return cli.Hint(exchange.Errorf("%s is for single requests, not for matches", name),
 			"add the register under another name with xinqiao item add --match")
 	}
 	if err := requireShared(cmd, t, item); err != nil {

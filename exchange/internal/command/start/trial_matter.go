@@ -76,7 +76,7 @@ func readTrialMatter(cmd *cobra.Command, t *trial.Trial, path string) (m policyd
 		m.Lead, err = cli.LoadNode(t.Config(trial.Requester))
 	}
 	if err == nil {
-		m.Standing, err = snapshot.Rules(cmd, m.Holder)
+		m.Snapshot, err = snapshot.Rules(cmd, m.Holder)
 	}
 	return m, holder, err
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/localnode"
 	"xinqiao/ledger/bench"
@@ -89,7 +90,7 @@ func workDirFlags(cmd *cobra.Command) {
 func measure[R any](cmd *cobra.Command, table func(io.Writer, R), run func(dir string) (R, error)) error {
 	dir, err := os.MkdirTemp(cli.Flag(cmd, "dir"), "xinqiao-bench-")
 	if err != nil {
-		return cli.Errorf("create the benchmark directory: %w", err)
+		return exchange.Errorf("create the benchmark directory: %w", err)
 	}
 	r, err := run(dir)
 	if err = errors.Join(err, os.RemoveAll(dir)); err != nil {

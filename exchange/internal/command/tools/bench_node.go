@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"xinqiao/exchange/internal/command/internal/cli"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/localnode"
 	"xinqiao/exchange/internal/demo/bench"
 )
@@ -53,7 +53,7 @@ func profile(name string, begin <-chan os.Signal, ended <-chan struct{}) error {
 	}
 	defer cpu.Close()
 	if err := pprof.StartCPUProfile(cpu); err != nil {
-		return cli.Errorf("profile the node: %w", err)
+		return exchange.Errorf("profile the node: %w", err)
 	}
 	<-ended
 	pprof.StopCPUProfile()

@@ -10,6 +10,7 @@ import (
 
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/ledger/durable"
@@ -131,7 +132,7 @@ func newSMVerify() *cobra.Command {
 			}
 			sig, err := gm.DecodeSignature(file)
 			if err != nil {
-				return cli.Exit(cli.ExitUnverified, cli.Errorf("signature not valid: %s: %w", sigPath, err))
+				return cli.Exit(cli.ExitUnverified, exchange.Errorf("signature not valid: %s: %w", sigPath, err))
 			}
 			switch gm.VerifyBoth(gm.Emmansun(), gm.Tjfoc(), key, msg, sig) {
 			case gm.AgreeValid:
@@ -183,7 +184,7 @@ func newSMSeal() *cobra.Command {
 					return err
 				}
 				if _, err := io.Copy(w, from); err != nil {
-					return cli.Errorf("seal %s: %w", in, err)
+					return exchange.Errorf("seal %s: %w", in, err)
 				}
 				return w.Close()
 			})
@@ -231,10 +232,10 @@ the output is complete.`,
 				func(to io.Writer) error { return unseal(to, from, key, []byte(context)) })
 			if errors.Is(err, envelope.ErrOpen) {
 				return cli.Exit(cli.ExitUnverified,
-					cli.Errorf("decrypt %s: %w: the file was modified, or --context is wrong", in, err))
+					exchange.Errorf("decrypt %s: %w: the file was modified, or --context is wrong", in, err))
 			}
 			if err != nil {
-				return cli.Errorf("open %s: %w", in, err)
+				return exchange.Errorf("open %s: %w", in, err)
 			}
 			return nil
 		},

@@ -28,15 +28,15 @@ type Reader struct {
 	origin string // of the ledger
 	log    *slog.Logger
 
-	mu         sync.Mutex // protects the caches
-	heads      cache[head]
-	bundles    cache[rule.Bundle] // that compile as a whole
-	isolated   cache[rule.Bundle] // the others
-	rosters    cache[authority.Roster]
-	catalogues cache[[]Listed]
-	standings  cache[material.StatusList]
-	earlier    map[exchange.Dept]*earlierStatus
-	holds      map[exchange.Dept]*Holdings
+	mu          sync.Mutex // protects the caches
+	heads       cache[head]
+	bundles     cache[rule.Bundle] // that compile as a whole
+	isolated    cache[rule.Bundle] // the others
+	rosters     cache[authority.Roster]
+	catalogues  cache[[]Listed]
+	statusLists cache[material.StatusList]
+	earlier     map[exchange.Dept]*earlierStatus
+	holds       map[exchange.Dept]*Holdings
 
 	rules       memo.Table[gm.Digest, policy.Rule] // by the digest of their text
 	selections  memo.Table[rulesKey, rule.Bundle]

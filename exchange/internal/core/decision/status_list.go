@@ -38,7 +38,7 @@ func (rd *Reader) StatusList(v *ledger.View, dept exchange.Dept) (StatusList, er
 	if !head.In(v.Now()) {
 		return nil, ErrStatusList
 	}
-	recent, err := parse(&rd.mu, &rd.standings, head, [2]uint64{}, material.DecodeStatusList)
+	recent, err := parse(&rd.mu, &rd.statusLists, head, [2]uint64{}, material.DecodeStatusList)
 	switch {
 	case err != nil:
 		return nil, err

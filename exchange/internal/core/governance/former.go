@@ -60,9 +60,6 @@ type provision struct {
 	value   string
 }
 
-// exists is the value of a provision which says that its subject exists.
-const exists = matterfile.Exists
-
 func (p provision) digest(e gm.Engine) string {
 	sum := e.Sum([]byte(p.subject + "\x00" + p.value))
 	return hex.EncodeToString(sum[:12])
@@ -71,7 +68,7 @@ func (p provision) digest(e gm.Engine) string {
 // fileProvisions skips a file that cannot be read, because it has no effect.
 func fileProvisions(kind rule.Kind, files map[string][]byte) (list []provision) {
 	add := func(subject string, settings iter.Seq2[string, string]) {
-		list = append(list, provision{subject, exists})
+		list = append(list, provision{subject, matterfile.Exists})
 		for setting, value := range settings {
 			list = append(list, provision{subject + " " + setting, value})
 		}
@@ -88,7 +85,7 @@ func fileProvisions(kind rule.Kind, files map[string][]byte) (list []provision) 
 				add(l.ID, rule.RestrictionProvisions(l))
 			}
 			for _, item := range r.Rolls {
-				list = append(list, provision{"rolls " + string(item), exists})
+				list = append(list, provision{"rolls " + string(item), matterfile.Exists})
 			}
 		case rule.KindMatters:
 			if f, err := matterfile.Parse(name, text); err == nil {
@@ -170,8 +167,8 @@ func (d drafts) revived(s *Signing, last, next []provision, unsure bool) (list [
 			continue
 		}
 		listed[p.subject] = true
-		r := Revival{Subject: p.subject, Deleted: known && p.value == exists}
-		if p.value != exists {
+		r := Revival{Subject: p.subject, Deleted: known && p.value == matterfile.Exists}
+		if p.value != matterfile.Exists {
 			r.Subject, r.Setting, _ = strings.CutLast(p.subject, " ")
 		}
 		list = append(list, r)

@@ -20,16 +20,16 @@ const (
 // A Queue limits requests while exchanges run. Each request takes a slot, which rests for a while afterwards. The
 // caller bounds the number that wait. A Queue is safe for concurrent use.
 type Queue struct {
-	gate  *Gate
-	pace  time.Duration
-	head  chan struct{} // full while a request is at the head of the queue
-	slots chan struct{} // has an element for each slot in use
+	gate      *Gate
+	rateLimit time.Duration
+	head      chan struct{} // full while a request is at the head of the queue
+	slots     chan struct{} // has an element for each slot in use
 }
 
 // NewQueue returns a queue with a share of its own. pace is the usual time between two starts in one slot.
 func (g *Gate) NewQueue(pace time.Duration) *Queue {
 	slots := max(1, runtime.GOMAXPROCS(0)/coresPerSlot)
-	return &Queue{gate: g, pace: pace, head: make(chan struct{}, 1), slots: make(chan struct{}, slots)}
+	return &Queue{gate: g, rateLimit: pace, head: make(chan struct{}, 1), slots: make(chan struct{}, slots)}
 }
 
 // Admit waits for a request's turn, and fails only if ctx ends. Call done when the request has been handled.
@@ -69,5 +69,5 @@ func (q *Queue) occupy() (done func()) {
 // turn returns for how long a request keeps its slot. A quick one is all computation, and runs for a fifth of that
 // time. A slow one mostly waits for disks and other nodes, and runs for half.
 func (q *Queue) turn(took time.Duration) time.Duration {
-	return min(max(q.pace, took*2), took*5, maxTurn)
+	return min(max(q.rateLimit, took*2), took*5, maxTurn)
 }

@@ -29,10 +29,10 @@ type Revocations struct {
 	root []byte
 	log  *slog.Logger
 
-	mu    sync.Mutex
-	seen  os.FileInfo                  // mu protects these
-	lists map[string]*cert.Revocations // by the issuer's key
-	told  map[string]bool              // the complaints so far, so that each is made once
+	mu     sync.Mutex
+	seen   os.FileInfo                  // mu protects these
+	lists  map[string]*cert.Revocations // by the issuer's key
+	warned map[string]bool              // the complaints so far, so that each is made once
 
 	numberFiles [2]string // set by KeepNumbers; mu protects it
 }
@@ -40,7 +40,7 @@ type Revocations struct {
 // OpenRevocations reads the file, which must be there and be good: a node whose
 // operator named it does not start without it. No path means no lists.
 func OpenRevocations(path string, root []byte, log *slog.Logger, now time.Time) (*Revocations, error) {
-	r := &Revocations{path: path, root: root, log: log, told: map[string]bool{}}
+	r := &Revocations{path: path, root: root, log: log, warned: map[string]bool{}}
 	if path == "" {
 		return r, nil
 	}
@@ -83,8 +83,8 @@ func (r *Revocations) Lists(now time.Time) []*cert.Revocations {
 
 // warnOnce warns about one thing once, until a new file is read.
 func (r *Revocations) warnOnce(what string, err error) {
-	if said := what + err.Error(); !r.told[said] {
-		r.told[said] = true
+	if said := what + err.Error(); !r.warned[said] {
+		r.warned[said] = true
 		r.log.Warn(what, "err", err)
 	}
 }
@@ -134,6 +134,6 @@ func (r *Revocations) read(now time.Time) error {
 		}
 	}
 	r.lists = lists
-	clear(r.told)
+	clear(r.warned)
 	return nil
 }

@@ -24,8 +24,6 @@ import (
 	"xinqiao/ledger/durable"
 )
 
-const mainFile = host.ConfigName
-
 // mattersMarker is an empty entry of configFiles.Files. It says that the sender has a directory of matters. Earlier
 // releases did not copy that directory, so without the marker the receiver's may be the only one, and is kept.
 const mattersMarker = "has-matters"
@@ -138,7 +136,7 @@ func readConfig(path string) (s configSnapshot, err error) {
 			return s, err
 		}
 	}
-	_, mainErr := host.ParseConfig(path, s.Files[mainFile].Content) // it may have been edited since
+	_, mainErr := host.ParseConfig(path, s.Files[host.ConfigName].Content) // it may have been edited since
 	systems, err := host.ReadSystems(s.config)
 	if err == nil {
 		_, err = service.ReadWebhooks(s.config, systems)
@@ -202,7 +200,7 @@ func (s *session) sendConfig() error {
 	sums := map[[2]string]gm.Digest{}
 	for name, f := range now.Files {
 		key := [2]string{name, now.paths[name]}
-		if sums[key] = h.ID.Engine.Sum(f.Content); sums[key] == sent.sums[key] && name != mainFile {
+		if sums[key] = h.ID.Engine.Sum(f.Content); sums[key] == sent.sums[key] && name != host.ConfigName {
 			now.Files[name] = configFile{Unchanged: true}
 		}
 	}
@@ -218,13 +216,13 @@ func (s *session) sendConfig() error {
 
 // place writes the files for the configuration at path, and removes those that the other host lacks.
 func (c configFiles) place(path string) (host.Config, error) {
-	cfg, err := host.ParseConfig(path, c.Files[mainFile].Content)
+	cfg, err := host.ParseConfig(path, c.Files[host.ConfigName].Content)
 	if err != nil {
 		return cfg, err
 	}
 	paths, _, err := configPaths(cfg, c.Files)
 	// After a crash in between, every certificate has its key and the configuration its files.
-	rank := map[string]int{"keyring": -1, mainFile: 1}
+	rank := map[string]int{"keyring": -1, host.ConfigName: 1}
 	for _, name := range slices.SortedFunc(maps.Keys(paths), func(a, b string) int { return rank[a] - rank[b] }) {
 		switch f, exists := c.Files[name]; {
 		case err != nil, f.Unchanged:

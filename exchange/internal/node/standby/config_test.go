@@ -24,7 +24,7 @@ func TestConfigPathsHaveTheMatters(t *testing.T) {
 		{"sending", nil, []string{"own.yaml"}},
 		{"receiving", map[string]configFile{mattersMarker: {}, "matters/a.yaml": {}}, []string{"a.yaml", "own.yaml"}},
 		{"the last matter is removed", map[string]configFile{mattersMarker: {}}, []string{"own.yaml"}},
-		{"the sender never got the directory", map[string]configFile{mainFile: {}}, nil},
+		{"the sender never got the directory", map[string]configFile{host.ConfigName: {}}, nil},
 	} {
 		paths, _, err := configPaths(c, test.others)
 		check(t, err)

@@ -19,10 +19,10 @@ type receiver struct {
 	closed bool
 
 	// session is only in memory. A standby that restarts is incomplete, because its disk may be an old copy.
-	session atomic.Uint64
-	begun   atomic.Bool // there has been a session
-	heard   atomic.Pointer[time.Time]
-	yielded atomic.Pointer[health.Fault] // set if the active host has resigned in this session
+	session  atomic.Uint64
+	begun    atomic.Bool // there has been a session
+	received atomic.Pointer[time.Time]
+	yielded  atomic.Pointer[health.Fault] // set if the active host has resigned in this session
 
 	headsMu        sync.Mutex
 	oldest, newest treeHead // of those that the ledger here has not reached
@@ -39,7 +39,7 @@ func (r *receiver) begin(session uint64, b begin) error {
 		return fmt.Errorf("its version %s is older than the active host's %s: upgrade it", thisRelease().Version,
 			b.Release.Version)
 	}
-	r.heard.Store(new(time.Now()))
+	r.received.Store(new(time.Now()))
 	r.yielded.Store(nil)
 	r.session.Store(session)
 	r.begun.Store(true)
@@ -54,7 +54,7 @@ func (r *receiver) close() {
 	r.closed = true
 }
 
-func (r *receiver) silence() time.Duration { return time.Since(*r.heard.Load()) }
+func (r *receiver) silence() time.Duration { return time.Since(*r.received.Load()) }
 
 func (r *receiver) handle(req request) (resp response, err error) {
 	r.mu.RLock()
@@ -64,7 +64,7 @@ func (r *receiver) handle(req request) (resp response, err error) {
 	}
 	switch h := r.host; {
 	case req.Heartbeat != nil:
-		r.heard.Store(new(time.Now()))
+		r.received.Store(new(time.Now()))
 		err = r.compareHeads(req.Heartbeat)
 	case req.Yield != "":
 		r.yielded.Store(&req.Yield)

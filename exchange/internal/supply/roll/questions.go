@@ -21,7 +21,7 @@ func (s *sheet) newEvaluator(l matches.Layout, now time.Time) (*reading.Table, e
 
 // whyLeftOut returns "" for a row that counts.
 func (r *reader) whyLeftOut(row table.Row) matches.Cause {
-	switch r.judge.Evaluate(row.Cells, row.Mark, row.Line) {
+	switch r.evaluator.Evaluate(row.Cells, row.Mark, row.Line) {
 	case reading.Ended:
 		return matches.NotInForce
 	case reading.UnknownForce:

@@ -43,7 +43,7 @@ func (e entry) name() string { return e.text[idSize:] }
 type reader struct {
 	Roll
 	population exchange.Population
-	judge      *reading.Table
+	evaluator  *reading.Table
 	entries    []entry
 	bystanders bystanders
 	sawRounded bool // some number was certainly rounded
@@ -74,9 +74,9 @@ func readWith(judge *reading.Table, data []byte, l matches.Layout, p exchange.Po
 		return Roll{}, err
 	}
 	defer s.Close()
-	r := reader{Roll: Roll{Layout: l, BadNames: map[int]string{}}, population: p, judge: judge}
+	r := reader{Roll: Roll{Layout: l, BadNames: map[int]string{}}, population: p, evaluator: judge}
 	if judge == nil {
-		if r.judge, err = s.newEvaluator(l, now); err != nil {
+		if r.evaluator, err = s.newEvaluator(l, now); err != nil {
 			return Roll{}, err
 		}
 	}
@@ -90,8 +90,8 @@ func readWith(judge *reading.Table, data []byte, l matches.Layout, p exchange.Po
 	if missing := completeness.Missing(); missing != nil { // the missing people would pass for checked
 		return Roll{}, invalid("/file", "%w: export all rows, or correct what the file says", missing)
 	}
-	if judge == nil && r.judge.LookBack(s.Layout().Notes) {
-		return readWith(r.judge, data, l, p, now, pause)
+	if judge == nil && r.evaluator.LookBack(s.Layout().Notes) {
+		return readWith(r.evaluator, data, l, p, now, pause)
 	}
 	r.finish()
 	r.Unread, r.Warnings = r.bystanders.report(r.File, s.titles, pause)
@@ -99,7 +99,7 @@ func readWith(judge *reading.Table, data []byte, l matches.Layout, p exchange.Po
 	if doubt := s.doubtNames(); doubt != nil {
 		r.Warnings = append(r.Warnings, doubt)
 	}
-	questions := describeQuestions(r.judge.Questions())
+	questions := describeQuestions(r.evaluator.Questions())
 	r.Warnings = append(r.Warnings, questions...)
 	switch {
 	case len(r.File) > MaxSize:
@@ -126,7 +126,7 @@ func (r *reader) readRows(s sheet, pause func()) error {
 		case rows == exchange.MaxRoll:
 			return tooLarge("the roll has more than %d lines: split it", exchange.MaxRoll)
 		}
-		if r.judge.TakeHeading(row.Cells) {
+		if r.evaluator.TakeHeading(row.Cells) {
 			continue
 		}
 		if err := s.checkOneColumn(row, r.population); err != nil {

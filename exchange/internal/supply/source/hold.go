@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/internal/supply/source/internal/profile"
 	"xinqiao/exchange/internal/supply/source/quality"
+	"xinqiao/exchange/internal/supply/vaultdir"
 )
 
 // ErrHeld reports data that is partial, has changed its meaning or is being reloaded. Its exchange.Kind is Unavailable.
@@ -103,7 +104,7 @@ func (m *Mapping) Hold(size LoadSize) error {
 	case found.breach != nil:
 		return found.breach
 	case last.err != nil:
-		return Heldf("cannot read %s: %v"+remedy, rowCountsFile, last.err.Error(), m.Item, size.Rows)
+		return Heldf("cannot read %s: %v"+remedy, vaultdir.RowCountsFile, last.err.Error(), m.Item, size.Rows)
 	case found.partial != nil && !(accepted && last.profile == nil): // without keys, only the count is known
 		return heldError{found.partial}
 	case size.Stated != size.Rows && !accepted:

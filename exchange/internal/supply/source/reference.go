@@ -18,7 +18,6 @@ import (
 )
 
 const (
-	rowCountsFile    = vaultdir.RowCountsFile
 	referencePurpose = "xinqiao/source-profile/v1"
 )
 
@@ -62,7 +61,7 @@ type sealedReference struct {
 // OpenRowCounts reads the counts that are stored in dir, and stores their changes. If they are damaged, every item is
 // held until its owner accepts it.
 func OpenRowCounts(dir string, log *slog.Logger) *RowCounts {
-	c := &RowCounts{path: filepath.Join(dir, rowCountsFile), log: log, dir: dir}
+	c := &RowCounts{path: filepath.Join(dir, vaultdir.RowCountsFile), log: log, dir: dir}
 	raw, err := os.ReadFile(c.path)
 	if err == nil {
 		err = json.Unmarshal(raw, &c.accepted)

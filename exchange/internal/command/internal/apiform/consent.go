@@ -10,7 +10,6 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/core/normalize"
 )
 
@@ -30,11 +29,11 @@ func CheckStatement(form map[string]any, statement []byte, now time.Time) (reque
 	for _, part := range []string{"provider", "subject", "matter", "case", "purposes", "views", "params", "maxReads",
 		"notice"} {
 		if !reflect.DeepEqual(form[part], said[part]) {
-			return "", cli.Errorf("the node returned a consent with different %s; nothing was signed", part)
+			return "", exchange.Errorf("the node returned a consent with different %s; nothing was signed", part)
 		}
 	}
 	if (form["periodic"] == true) != (said["periodic"] == true) { // a statement omits false
-		return "", cli.Errorf("the node returned a consent with different %s; nothing was signed", "periodic")
+		return "", exchange.Errorf("the node returned a consent with different %s; nothing was signed", "periodic")
 	}
 	begins, _ := said["notBefore"].(string)
 	if at, err := time.Parse(time.RFC3339, begins); err != nil || at.After(now.Add(exchange.SignedAhead)) {

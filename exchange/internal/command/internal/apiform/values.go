@@ -23,12 +23,12 @@ func ParseParams(flags []string) (exchange.Params, error) {
 	for _, flag := range flags {
 		name, value, ok := strings.Cut(flag, "=")
 		if _, twice := params[name]; !ok || twice {
-			return nil, cli.Errorf("--param %q: want NAME=VALUE, and each name once", flag)
+			return nil, exchange.Errorf("--param %q: want NAME=VALUE, and each name once", flag)
 		}
 		params[name] = value
 	}
 	if err := params.Check(); err != nil {
-		return nil, cli.Errorf("--param: %s: %s", err.Msg, err.Hint)
+		return nil, exchange.Errorf("--param: %s: %s", err.Msg, err.Hint)
 	}
 	return params, nil
 }
@@ -40,7 +40,7 @@ func itemParams() cli.Parser {
 		for _, text := range given {
 			item, param, ok := strings.Cut(text, ":")
 			if !ok {
-				return nil, cli.Errorf("%q: want ITEM:NAME=VALUE", text)
+				return nil, exchange.Errorf("%q: want ITEM:NAME=VALUE", text)
 			}
 			flags[item] = append(flags[item], param)
 		}
@@ -94,7 +94,7 @@ func Number() cli.Parser {
 	return once(func(_ *cobra.Command, text string) (any, error) {
 		n, err := strconv.ParseUint(text, 10, 32)
 		if err != nil {
-			err = cli.Errorf("%q is not a number", text)
+			err = exchange.Errorf("%q is not a number", text)
 		}
 		return n, err
 	})
@@ -104,7 +104,7 @@ func Number() cli.Parser {
 func YesOrNo() cli.Parser {
 	return once(func(_ *cobra.Command, text string) (any, error) {
 		if text != "yes" && text != "no" {
-			return nil, cli.Errorf("%q: want yes or no", text)
+			return nil, exchange.Errorf("%q: want yes or no", text)
 		}
 		return text == "yes", nil
 	})
@@ -121,7 +121,8 @@ func Time() cli.Parser {
 		}
 		long, err := time.ParseDuration(text)
 		if err != nil {
-			return nil, cli.Errorf("%q is neither a time (2027-01-31T18:00:00+08:00) nor a duration (2h, 30d)", text)
+			return nil, exchange.Errorf("%q is neither a time (2027-01-31T18:00:00+08:00) nor a duration (2h, 30d)",
+				text)
 		}
 		return time.Now().Add(long).UTC().Truncate(time.Second), nil
 	})
@@ -132,7 +133,7 @@ func Time() cli.Parser {
 func Parts(text string, needed int, names ...string) (map[string]string, error) {
 	given := strings.SplitN(text, ":", len(names))
 	if len(given) < needed {
-		return nil, cli.Errorf("%q: want %s", text, strings.ToUpper(strings.Join(names[:needed], ":")))
+		return nil, exchange.Errorf("%q: want %s", text, strings.ToUpper(strings.Join(names[:needed], ":")))
 	}
 	one := map[string]string{}
 	for i, part := range given {
@@ -161,7 +162,7 @@ func Hashes() cli.Parser {
 func hashEvidence(cmd *cobra.Command, path string) (string, error) {
 	hash, err := fileio.HashFile(cmd, path)
 	if err == nil && hash == fmt.Sprintf("%x", gm.Emmansun().Sum(nil)) {
-		err = cli.Errorf("evidence file %s is empty", path)
+		err = exchange.Errorf("evidence file %s is empty", path)
 	}
 	return hash, err
 }

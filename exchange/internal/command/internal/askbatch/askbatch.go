@@ -46,7 +46,7 @@ func Read(cmd *cobra.Command, name string) (list []json.RawMessage, err error) {
 		if err := d.Decode(&q); errors.Is(err, io.EOF) {
 			break
 		} else if err != nil {
-			return nil, cli.Hintf(cli.Errorf("decode request %d: invalid JSON: %w", len(list)+1, err),
+			return nil, cli.Hintf(exchange.Errorf("decode request %d: invalid JSON: %w", len(list)+1, err),
 				"correct %s; no request was sent", name)
 		}
 		list = append(list, q)
@@ -103,9 +103,9 @@ func Send(cmd *cobra.Command, c *client.Client, key string, questions []Request,
 	case err != nil:
 		return err
 	case failed > 0:
-		return withRetryHint(cli.Errorf("%d of %d requests failed", failed, len(questions)), failed, temporary)
+		return withRetryHint(exchange.Errorf("%d of %d requests failed", failed, len(questions)), failed, temporary)
 	case denied > 0:
-		return cli.Exit(cli.ExitDenied, cli.Errorf("%d of %d requests were denied", denied, len(questions)))
+		return cli.Exit(cli.ExitDenied, exchange.Errorf("%d of %d requests were denied", denied, len(questions)))
 	}
 	return nil
 }
@@ -175,14 +175,14 @@ func Receipts(name string) (indices []uint64, err error) {
 		if err := d.Decode(&a); errors.Is(err, io.EOF) {
 			break
 		} else if err != nil {
-			return nil, cli.Errorf("%s: %w", name, err)
+			return nil, exchange.Errorf("%s: %w", name, err)
 		}
 		if a.Answer.Receipt != nil { // what failed has none
 			indices = append(indices, a.Answer.Receipt.Index)
 		}
 	}
 	if len(indices) == 0 {
-		return nil, cli.Errorf("%s contains no response with a receipt", name)
+		return nil, exchange.Errorf("%s contains no response with a receipt", name)
 	}
 	return indices, nil
 }

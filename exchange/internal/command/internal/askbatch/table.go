@@ -30,7 +30,7 @@ func WithParams(bodies []json.RawMessage, params exchange.Params) error {
 			err = json.Unmarshal(given, &own)
 		}
 		if err != nil || request == nil {
-			return cli.Errorf("request %d: it or its params is not a JSON object", i+1)
+			return exchange.Errorf("request %d: it or its params is not a JSON object", i+1)
 		}
 		for name, value := range params {
 			own[name] = value
@@ -57,7 +57,7 @@ var placeholder = regexp.MustCompile(`\{[^{}]+\}`)
 // cell in the column of that name.
 func EachRow(cmd *cobra.Command, templates []json.RawMessage, data []byte) (list []json.RawMessage, err error) {
 	if len(templates) != 1 {
-		return nil, cli.Errorf("found %d requests, but --table needs exactly one as the template", len(templates))
+		return nil, exchange.Errorf("found %d requests, but --table needs exactly one as the template", len(templates))
 	}
 	var template any
 	if err := json.Unmarshal(templates[0], &template); err != nil {
@@ -80,7 +80,7 @@ func EachRow(cmd *cobra.Command, templates []json.RawMessage, data []byte) (list
 		}
 		for i, other := range r.Columns() { // Index prefers an exact match, but users do not see padding
 			if i != columns[name] && normalize.Trim(other) == name {
-				return nil, cli.Errorf("column %q appears twice: rename one of them", name)
+				return nil, exchange.Errorf("column %q appears twice: rename one of them", name)
 			}
 		}
 	}
@@ -134,13 +134,13 @@ func WithDuties(bodies []json.RawMessage, file string) (list []Request, err erro
 		err = json.Unmarshal(text, &said)
 	}
 	if err != nil {
-		return nil, cli.Hint(cli.Errorf("read the --duty file: %w", err),
+		return nil, cli.Hint(exchange.Errorf("read the --duty file: %w", err),
 			`write {"statutes": [{"act": "…", "article": "…", "duty": "…"}], "notAfter": "…"}`)
 	}
 	for i, body := range bodies {
 		duty, err := DutyOf(body, said)
 		if err != nil {
-			return nil, cli.Errorf("request %d: %w", i+1, err)
+			return nil, exchange.Errorf("request %d: %w", i+1, err)
 		}
 		list = append(list, Request{body, duty})
 	}

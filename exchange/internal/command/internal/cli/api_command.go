@@ -174,7 +174,7 @@ func (e APICommand) fill(cmd *cobra.Command, file string, given [][]string) (map
 		d := json.NewDecoder(bytes.NewReader(b))
 		d.UseNumber()
 		if err := d.Decode(&form); err != nil {
-			return nil, Errorf("%s: %w", file, err)
+			return nil, exchange.Errorf("%s: %w", file, err)
 		}
 	}
 	for i, m := range e.Fields {

@@ -13,6 +13,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/httpsig"
+	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/internal/command/internal/fileio"
 )
@@ -72,7 +73,7 @@ func (f *nodeFlags) check() error {
 		}
 	}
 	if missing != nil {
-		return Errorf("missing connection settings: %s", strings.Join(missing, ", "))
+		return exchange.Errorf("missing connection settings: %s", strings.Join(missing, ", "))
 	}
 	return nil
 }
@@ -94,7 +95,7 @@ func Client(cmd *cobra.Command) (*client.Client, error) {
 	var cert tls.Certificate
 	if f.clientCert != "" {
 		if cert, err = ReadWebKeyPair(f.clientCert, f.clientKey); err != nil {
-			return nil, Errorf("read the client certificate: %w", err)
+			return nil, exchange.Errorf("read the client certificate: %w", err)
 		}
 	}
 	var c *client.Client
@@ -103,7 +104,7 @@ func Client(cmd *cobra.Command) (*client.Client, error) {
 	case f.token != "":
 		token, err := fileio.ReadTextFile(f.token)
 		if err != nil {
-			return nil, Errorf("read the token: %w", err)
+			return nil, exchange.Errorf("read the token: %w", err)
 		}
 		c = client.New(url, pool, strings.TrimSpace(string(token)))
 	case f.system != "":
@@ -146,11 +147,11 @@ func ReadWebKeyPair(certPath, keyPath string) (tls.Certificate, error) {
 func ReadPool(path string) (*x509.CertPool, error) {
 	ca, err := os.ReadFile(path)
 	if err != nil {
-		return nil, Errorf("read the CA: %w", err)
+		return nil, exchange.Errorf("read the CA: %w", err)
 	}
 	pool := x509.NewCertPool()
 	if ca, err = cert.ToPEM(ca); err != nil || !pool.AppendCertsFromPEM(ca) {
-		return nil, Hint(Errorf("%s contains no TLS certificate: %w", path, cmp.Or(err, cert.ErrFile)),
+		return nil, Hint(exchange.Errorf("%s contains no TLS certificate: %w", path, cmp.Or(err, cert.ErrFile)),
 			"use web-ca.pem from the CA directory")
 	}
 	return pool, nil

@@ -52,7 +52,7 @@ func Hint(err error, hint string) error { return &hintError{err, errors.New(hint
 
 // Hintf is Hint with a format.
 func Hintf(err error, format string, args ...any) error {
-	return &hintError{err, Errorf(format, args...)}
+	return &hintError{err, exchange.Errorf(format, args...)}
 }
 
 // HasHint reports whether a command or the node has added a hint to err.

@@ -37,7 +37,7 @@ func nodeError(err error) error {
 				"check that the node is running (xinqiao doctor), and run this command as its service user"),
 			On(admin.ErrInterrupted, ExitFailed, "check the node's log; the partial file was discarded"))
 	}
-	err = Errorf("the node refused the request: %w", err)
+	err = exchange.Errorf("the node refused the request: %w", err)
 	switch exchange.KindOf(err) {
 	case exchange.Forged, exchange.Integrity:
 		return Exit(ExitUnverified, err)
@@ -117,7 +117,7 @@ func CallRaw[In, Out any](cmd *cobra.Command, op admin.Operation[In, Out], in In
 		return out, err
 	}
 	if err := json.Unmarshal(raw, &out); err != nil {
-		return out, Errorf("decode the node's response: %w", err)
+		return out, exchange.Errorf("decode the node's response: %w", err)
 	}
 	if WantsJSON(cmd) {
 		err = WriteRaw(cmd, raw)

@@ -11,17 +11,19 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+
+	"xinqiao/exchange"
 )
 
 // JSONField returns one field of a JSON object. A string is unquoted.
 func JSONField(answer []byte, name string) ([]byte, error) {
 	var all map[string]json.RawMessage
 	if err := json.Unmarshal(answer, &all); err != nil {
-		return nil, Errorf("--get %s: %w", name, err)
+		return nil, exchange.Errorf("--get %s: %w", name, err)
 	}
 	value, ok := all[name]
 	if !ok { // the answer itself may name people, and errors end up in logs
-		return nil, Errorf("the response has no field %q; available fields: %s", name,
+		return nil, exchange.Errorf("the response has no field %q; available fields: %s", name,
 			strings.Join(slices.Sorted(maps.Keys(all)), ", "))
 	}
 	var text string

@@ -14,9 +14,6 @@ import (
 	"xinqiao/exchange/lang"
 )
 
-// Errorf is fmt.Errorf for an error that is translated when it is printed. The format is its key in the catalogue.
-func Errorf(format string, args ...any) error { return exchange.Errorf(format, args...) }
-
 // ErrorText returns an error and its hint, translated and safe to print on a terminal.
 func ErrorText(l *Locale, err error) string {
 	text := l.Translate(err)
@@ -76,13 +73,13 @@ func (l *Locale) Chain(text string) string {
 func pathError(e *fs.PathError) error {
 	switch {
 	case e.Op == "open" && e.Err == syscall.ENOENT && runtime.GOOS != "windows": // which has another text for it
-		return Errorf("open %s: no such file or directory", e.Path)
+		return exchange.Errorf("open %s: no such file or directory", e.Path)
 	case e.Op == "open" && e.Err == syscall.EACCES:
-		return Errorf("open %s: permission denied", e.Path)
+		return exchange.Errorf("open %s: permission denied", e.Path)
 	case e.Op == "open keyring" && e.Err == keyring.ErrPassphrase:
-		return Errorf("open keyring %s: the passphrase does not open this keyring", e.Path)
+		return exchange.Errorf("open keyring %s: the passphrase does not open this keyring", e.Path)
 	}
-	return Errorf(e.Op+" %s: %w", e.Path, e.Err)
+	return exchange.Errorf(e.Op+" %s: %w", e.Path, e.Err)
 }
 
 // Field translates a text in a node's response: by its key if it has one, and otherwise as a fixed text.

@@ -21,7 +21,7 @@ func UsageError(cmd *cobra.Command, err error) error {
 
 // Usagef is UsageError with a format.
 func Usagef(cmd *cobra.Command, format string, args ...any) error {
-	return UsageError(cmd, Errorf(format, args...))
+	return UsageError(cmd, exchange.Errorf(format, args...))
 }
 
 // InvalidInput is UsageError for a value that has failed its Check.
@@ -32,7 +32,7 @@ func InvalidInput(cmd *cobra.Command, err *exchange.Error) error {
 // NoArgs is cobra.NoArgs with a translatable error.
 func NoArgs(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
-		return Errorf("unknown command %q for %q", args[0], cmd.CommandPath())
+		return exchange.Errorf("unknown command %q for %q", args[0], cmd.CommandPath())
 	}
 	return nil
 }
@@ -50,7 +50,7 @@ func MinArgs(n int) cobra.PositionalArgs {
 func countArgs(check cobra.PositionalArgs, key string, n int) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if check(cmd, args) != nil {
-			return Errorf(key, n, len(args))
+			return exchange.Errorf(key, n, len(args))
 		}
 		return nil
 	}
@@ -98,10 +98,10 @@ func UsageFlags(cmd *cobra.Command, _ []string) error {
 		incomplete = incomplete || slices.ContainsFunc(f.Annotations["cobra_annotation_required_if_others_set"], anySet)
 	})
 	if choices = slices.DeleteFunc(choices, anySet); missing != nil {
-		err = Errorf("required flag(s) %s not set", CommaList(missing))
+		err = exchange.Errorf("required flag(s) %s not set", CommaList(missing))
 	} else if len(choices) > 0 && !incomplete {
 		names := strings.Fields(slices.Min(choices))
-		err = Errorf("--%s or --%s is required", names[0], strings.Join(names[1:], " or --"))
+		err = exchange.Errorf("--%s or --%s is required", names[0], strings.Join(names[1:], " or --"))
 	}
 	if needsConfig(cmd) && !cmd.Flags().Changed("config") {
 		err = withConfigHint(cmd, err)
@@ -114,16 +114,17 @@ func FlagError(cmd *cobra.Command, err error) error {
 	switch e := err.(type) {
 	case *pflag.NotExistError:
 		if e.GetSpecifiedShortnames() == "" {
-			err = Errorf("unknown flag: --%s", e.GetSpecifiedName())
+			err = exchange.Errorf("unknown flag: --%s", e.GetSpecifiedName())
 		}
 	case *pflag.ValueRequiredError:
 		name := "--" + e.GetSpecifiedName()
 		if group := e.GetSpecifiedShortnames(); group != "" {
 			name = fmt.Sprintf("'%s' in -%s", e.GetSpecifiedName(), group)
 		}
-		err = Errorf("flag needs an argument: %s", name)
+		err = exchange.Errorf("flag needs an argument: %s", name)
 	case *pflag.InvalidValueError:
-		err = Errorf("invalid argument %q for %q flag: %w", e.GetValue(), strings.TrimSpace(flagNames(e.GetFlag())),
+		err = exchange.Errorf("invalid argument %q for %q flag: %w", e.GetValue(),
+			strings.TrimSpace(flagNames(e.GetFlag())),
 			e.Unwrap())
 	}
 	return UsageError(cmd, err)

@@ -16,7 +16,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/broker"
-	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/node"
 )
 
@@ -27,7 +26,7 @@ func Misused(made, use exchange.Annotation, now time.Time) (err error) {
 		"another matter":            use.Matter != "" && made.Matter != use.Matter,
 		"a period that has expired": now.After(made.Until)} {
 		if wrong {
-			err = errors.Join(err, cli.Errorf("the copy was made for %s", what))
+			err = errors.Join(err, exchange.Errorf("the copy was made for %s", what))
 		}
 	}
 	return err
@@ -51,11 +50,11 @@ type Parts struct {
 // the holder has signed.
 func Read(name string) (c Parts, err error) {
 	bad := func(why string) (Parts, error) {
-		return c, cli.Errorf("%s is not a valid annotated copy: %s", name, why)
+		return c, exchange.Errorf("%s is not a valid annotated copy: %s", name, why)
 	}
 	file, err := os.Open(name)
 	if err != nil {
-		return c, cli.Errorf("cannot open the copy %s: %w", name, errors.Unwrap(err))
+		return c, exchange.Errorf("cannot open the copy %s: %w", name, errors.Unwrap(err))
 	}
 	defer file.Close()
 	info, err := file.Stat()

@@ -16,6 +16,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/policy/rule"
@@ -176,7 +177,7 @@ func ReadPassphrase(file string, variables ...string) ([]byte, error) {
 	if file != "" {
 		b, err := readFileOrStdin(file)
 		if err != nil {
-			return nil, cli.Errorf("read the passphrase: %w", err)
+			return nil, exchange.Errorf("read the passphrase: %w", err)
 		}
 		return bytes.TrimRight(b, "\r\n"), nil // as exchange/internal/node reads it
 	}
@@ -186,7 +187,7 @@ func ReadPassphrase(file string, variables ...string) ([]byte, error) {
 		}
 	}
 	return nil, cli.Exit(cli.ExitUsage,
-		cli.Errorf("no passphrase: use --passphrase-file or set %s", strings.Join(variables, " or ")))
+		exchange.Errorf("no passphrase: use --passphrase-file or set %s", strings.Join(variables, " or ")))
 }
 
 // readFileOrStdin also reads a standard input that this user could not open, such as root's file from systemd.

@@ -8,7 +8,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
-	"xinqiao/exchange/internal/command/internal/cli"
 )
 
 // Row is a row of the table, and what became of it.
@@ -33,7 +32,7 @@ func Import(rows []Row, now time.Time, send func([]Row) error) error {
 			}
 		}
 		if err := send(rows[:n]); err != nil {
-			return cli.Errorf("import from line %d: %w", rows[0].Line, err)
+			return exchange.Errorf("import from line %d: %w", rows[0].Line, err)
 		}
 		for i := range n {
 			if row := &rows[i]; row.Refused == nil {

@@ -43,7 +43,7 @@ func (t Table) Read(cmd *cobra.Command, data []byte) (rows []Row, err error) {
 	ends := endColumns(columns)
 	err = tableinput.ForEachRow(cmd, r, func(in table.Row) error {
 		if at := unusedEnd(columns, ends, in); at >= 0 {
-			return cli.Hintf(cli.Errorf("line %d: column %q has an end date, but without validTo the licence "+
+			return cli.Hintf(exchange.Errorf("line %d: column %q has an end date, but without validTo the licence "+
 				"would never expire", in.Line, r.Columns()[at]),
 				"copy the dates to a column validTo; write 长期 there for a licence that does not expire")
 		}
@@ -73,7 +73,8 @@ func (t Table) columns(r *table.Reader) (map[int]exchange.CatalogueField, error)
 				return nil, err
 			case columns[i].Name != "":
 			case found:
-				return nil, cli.Errorf("columns %q and %q are the same field: remove one of them", field.Name, name)
+				return nil, exchange.Errorf("columns %q and %q are the same field: remove one of them", field.Name,
+					name)
 			default:
 				columns[i], found = field, true
 			}
@@ -117,13 +118,13 @@ func (t Table) refuseColumn(name string, known []string) error {
 		switch header := normalize.Trim(name); {
 		case !strings.EqualFold(header, string(field.Name)) && header != field.Title:
 		case field.Name == exchange.ECertField:
-			return cli.Errorf("column %q is filled in by the node: remove it", name)
+			return exchange.Errorf("column %q is filled in by the node: remove it", name)
 		case field.Type == exchange.PartType:
-			return cli.Hintf(cli.Errorf("column %q is an attachment, which cannot be imported", name),
+			return cli.Hintf(exchange.Errorf("column %q is an attachment, which cannot be imported", name),
 				"remove it, or use xinqiao licence issue --file %s=PATH", string(field.Name))
 		}
 	}
-	unknown := cli.Errorf("column %q is not a field of %s, or appears twice", name, t.Item.Item)
+	unknown := exchange.Errorf("column %q is not a field of %s, or appears twice", name, t.Item.Item)
 	if reading.IsEndDate(name) {
 		return cli.Hintf(unknown, "if it says when the licences end, rename column %q to validTo", name)
 	}

@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"runtime/debug"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/logs"
 	"xinqiao/exchange/internal/command/internal/systemd"
@@ -86,7 +87,7 @@ func newLog(ctx context.Context, level string) (*slog.Logger, error) {
 		level = "info"
 	}
 	if err := l.UnmarshalText([]byte(level)); err != nil {
-		return nil, cli.Errorf("log_level %q: want debug, info, warn or error", level)
+		return nil, exchange.Errorf("log_level %q: want debug, info, warn or error", level)
 	}
 	return logs.New(ctx, l), nil
 }

@@ -104,7 +104,7 @@ func (s *Session) checkRoll(path string) error {
 		return nil // it is standard input, or opening it reports the cause
 	}
 	if roll.Size() > matches.MaxFile {
-		return cli.Hint(cli.Errorf("%s is larger than the %d MiB that a roll may have", path, matches.MaxFile>>20),
+		return cli.Hint(exchange.Errorf("%s is larger than the %d MiB that a roll may have", path, matches.MaxFile>>20),
 			"keep only the columns with the number and the name, or split the roll")
 	}
 	for _, flag := range []string{"out", "not-sent"} {
@@ -150,7 +150,7 @@ func (s *Session) Confirm(id string, form matches.ConfirmForm, out string) error
 		return s.stopped(m)
 	}
 	if hits := m.Counts.Found + m.Counts.Unsure; c.Answered() < hits {
-		err := cli.Errorf("the confirmation stopped after %d of %d hits; repeat the command to resume",
+		err := exchange.Errorf("the confirmation stopped after %d of %d hits; repeat the command to resume",
 			c.Answered(), hits)
 		return errors.Join(s.Show(m), s.withProblem(err, c.Problem))
 	}
@@ -159,7 +159,7 @@ func (s *Session) Confirm(id string, form matches.ConfirmForm, out string) error
 	}
 	cli.Notef(s.cmd, "Wrote the responses to %s. Investigate each case before a benefit stops.\n", cli.Visible(out))
 	if c.Denied > 0 {
-		return cli.Exit(cli.ExitDenied, cli.Errorf("denied requests: %d; the file has their reasons", c.Denied))
+		return cli.Exit(cli.ExitDenied, exchange.Errorf("denied requests: %d; the file has their reasons", c.Denied))
 	}
 	return nil
 }
@@ -230,7 +230,7 @@ func (s *Session) save(id string, report matches.Report, path string) error {
 	case path == "-" || err == nil && !info.Mode().IsRegular():
 		return fileio.WriteOutput(s.cmd, path, 0o600, write)
 	case slices.ContainsFunc(s.saved, func(other os.FileInfo) bool { return os.SameFile(info, other) }):
-		return cli.Errorf("%s has another report: give each its own file", path)
+		return exchange.Errorf("%s has another report: give each its own file", path)
 	}
 	if err := durable.Replace(path, 0o600, write, nil); err != nil { // WriteOutput would keep a file's wider mode
 		return err

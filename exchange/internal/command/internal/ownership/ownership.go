@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/node/host"
 )
@@ -53,7 +54,7 @@ func Keep(cmd *cobra.Command) (handOver func() error) {
 			return dir.Lchown(name, owner.uid, owner.gid)
 		})
 		if err != nil {
-			return cli.Errorf("give the new files to the node's service user: %w", err)
+			return exchange.Errorf("give the new files to the node's service user: %w", err)
 		}
 		return nil
 	}

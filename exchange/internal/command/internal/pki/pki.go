@@ -9,6 +9,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/ca"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
@@ -126,7 +127,7 @@ func readPairedCSR(path string, signKey gm.PublicKey) (cert.CSR, error) {
 		csr, err = cert.ParsePairedCSR(der, signKey)
 	}
 	if err != nil {
-		return csr, cli.Errorf("%s: %w", filepath.Base(path), err)
+		return csr, exchange.Errorf("%s: %w", filepath.Base(path), err)
 	}
 	return csr, nil
 }
@@ -145,7 +146,7 @@ func PairCSR(paths []string) (sign, enc cert.CSR, err error) {
 		sign, enc = enc, sign
 	}
 	if sign.Usage == cert.Encryption || enc.Usage == cert.Signing {
-		return sign, enc, cli.Errorf("%w: both requests are for a %s key", cert.ErrRequest, sign.Usage)
+		return sign, enc, exchange.Errorf("%w: both requests are for a %s key", cert.ErrRequest, sign.Usage)
 	}
 	return sign, enc, nil
 }

@@ -23,7 +23,7 @@ func Administrators(cmd *cobra.Command, to io.Writer, list []exchange.Administra
 	for _, a := range list {
 		key, err := rule.ReadAdminKey(a.Key)
 		if err != nil {
-			return cli.Errorf("%s: %w", a.ID, err)
+			return exchange.Errorf("%s: %w", a.ID, err)
 		}
 		until := ""
 		if a.Until != 0 {

@@ -44,7 +44,7 @@ func markLeavers(r *table.Reader, c Columns, at [cellsPerRow]int, all []row) (ro
 func (c Columns) answers(r *table.Reader, rows []row, today string) ([]reading.Answers, error) {
 	answers, bad := reading.ParseAnswers(r.Columns(), c.InForce, c.NotInForce)
 	if bad != "" {
-		return nil, cli.Errorf(
+		return nil, exchange.Errorf(
 			"the answer %q must be COLUMN:VALUES, with a column of the table, and contradict no other", bad)
 	}
 	for _, name := range c.Unrelated {
@@ -119,10 +119,10 @@ func refuseOpen(questions []*reading.Question) error {
 		if strings.ContainsAny(term, ",'\n") { // a flag could not name it
 			term = reading.Digest(term)
 		}
-		lines = append(lines, cli.Errorf("line %d: column %s has %q (rows: %d); add --in-force or --not-in-force '%s'",
+		lines = append(lines, exchange.Errorf("line %d: column %s has %q (rows: %d); add --in-force or --not-in-force '%s'",
 			q.Line, cli.Visible(q.Column), q.Term, q.Rows, cli.Visible(q.Column+":"+term)))
 	}
-	return cli.Hint(cli.Errorf("nothing was changed: say whether these rows count; open questions: %d\n%w",
+	return cli.Hint(exchange.Errorf("nothing was changed: say whether these rows count; open questions: %d\n%w",
 		len(questions), errors.Join(lines...)),
 		"--in-force enrols those people, and --not-in-force leaves them out. If a column never says who has left, "+
 			"name it with --ignore-column")

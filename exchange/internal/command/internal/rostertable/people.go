@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/core/normalize"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/policy"
@@ -69,14 +68,14 @@ func (all *people) add(p Person) *Person {
 // read returns the people in a table, or an error with the bad lines. What the table does not say is as in current.
 func (im Import) read(cmd *cobra.Command, data []byte, current people) (listed people, err error) {
 	if _, err := im.roles(im.DefaultRoles); err != nil {
-		return listed, cli.Errorf("--role: %w", err)
+		return listed, exchange.Errorf("--role: %w", err)
 	}
 	rows, err := readRows(cmd, data, im.Columns)
 	if err != nil {
 		return listed, err
 	}
 	bad := map[int]error{}
-	refuse := func(line int, err error) { bad[line] = cli.Errorf("line %d: %w", line, err) }
+	refuse := func(line int, err error) { bad[line] = exchange.Errorf("line %d: %w", line, err) }
 	for _, r := range rows {
 		if r.err != nil { // it names its line
 			bad[r.line] = r.err
@@ -89,7 +88,7 @@ func (im Import) read(cmd *cobra.Command, data []byte, current people) (listed p
 		}
 		first := listed.add(p)
 		if first.Unit != p.Unit || first.left != p.left || p.Name != "" && first.Name != p.Name {
-			refuse(r.line, cli.Errorf("%s has another name, unit or status on line %d", p.ID, first.line))
+			refuse(r.line, exchange.Errorf("%s has another name, unit or status on line %d", p.ID, first.line))
 		}
 	}
 	// A spreadsheet drops leading zeros. As a new operator, the person would lose their key and escape a suspension.
@@ -101,7 +100,7 @@ func (im Import) read(cmd *cobra.Command, data []byte, current people) (listed p
 	}
 	for _, p := range listed.list {
 		if like, ok := missing[loosely(p.ID)]; ok && current.byID[p.ID] == nil {
-			refuse(p.line, cli.Errorf("the roster has %s, not %s: format the column as text, and write the ID exactly",
+			refuse(p.line, exchange.Errorf("the roster has %s, not %s: format the column as text, and write the ID exactly",
 				like, p.ID))
 		}
 	}
@@ -116,7 +115,7 @@ func badLines(byLine map[int]error) error {
 	for _, line := range slices.Sorted(maps.Keys(byLine))[:min(len(byLine), maxErrors)] {
 		first = append(first, byLine[line])
 	}
-	return cli.Errorf("nothing was changed; bad lines: %d\n%w", len(byLine), errors.Join(first...))
+	return exchange.Errorf("nothing was changed; bad lines: %d\n%w", len(byLine), errors.Join(first...))
 }
 
 func loosely(id exchange.Operator) string { return strings.ToLower(strings.TrimLeft(string(id), "0")) }
@@ -124,7 +123,7 @@ func loosely(id exchange.Operator) string { return strings.ToLower(strings.TrimL
 func (im Import) person(r row, current people) (p Person, err error) {
 	for i := range r.cells {
 		if normalize.IsDitto(r.cell(i)) {
-			return p, cli.Errorf("%q refers to another line: write out the value", r.cell(i))
+			return p, exchange.Errorf("%q refers to another line: write out the value", r.cell(i))
 		}
 	}
 	p.line = r.line
@@ -142,7 +141,7 @@ func (im Import) person(r row, current people) (p Person, err error) {
 		return p, unreadable
 	}
 	if p.Name != "" && !policy.Printable(p.Name) {
-		return p, cli.Errorf("the name has a character that cannot be shown")
+		return p, exchange.Errorf("the name has a character that cannot be shown")
 	}
 	p.Unit = old.Unit
 	if r.cells[unitCell] != nil {
@@ -156,7 +155,7 @@ func (im Import) person(r row, current people) (p Person, err error) {
 	}
 	p.Roles, err = im.roles(cmp.Or(r.cell(roleCell), im.DefaultRoles))
 	if err == nil && len(p.Roles) == 0 {
-		err = cli.Errorf("%s has no role: fill it in, or use --role-column or --role", p.ID)
+		err = exchange.Errorf("%s has no role: fill it in, or use --role-column or --role", p.ID)
 	}
 	return p, err
 }
@@ -182,13 +181,13 @@ func operatorID(cell string, current people) (exchange.Operator, error) {
 	}
 	switch id := exchange.Operator(text); {
 	case text == "":
-		return "", cli.Errorf("the ID is empty")
+		return "", exchange.Errorf("the ID is empty")
 	case damagedID.MatchString(text):
-		return "", cli.Errorf(
+		return "", exchange.Errorf(
 			"the ID %q looks changed by a spreadsheet: format the column as text, and export it again",
 			cell)
 	case !id.Valid():
-		return "", cli.Errorf("the ID %q is malformed: want up to 64 letters, digits and . _ / -", cell)
+		return "", exchange.Errorf("the ID %q is malformed: want up to 64 letters, digits and . _ / -", cell)
 	default:
 		return id, nil
 	}
@@ -209,7 +208,7 @@ func (im Import) unit(cell string) (exchange.Unit, error) {
 		unit = exchange.Unit(strings.Trim(unitPunctuation.ReplaceAllString(text, "-"), "-"))
 	}
 	if !unit.Valid() {
-		return "", cli.Errorf(
+		return "", exchange.Errorf(
 			"the unit %q is malformed: want 2 to 40 letters and digits, separated by single spaces, hyphens or dots",
 			cell)
 	}
@@ -231,7 +230,8 @@ func (im Import) roles(cell string) (roles []exchange.Role, err error) {
 		for _, name := range names {
 			found := im.rolesNamed(name)
 			if len(found) != 1 {
-				return nil, cli.Errorf("%q is not exactly one of the baseline's roles: %s", fold(part), im.knownRoles())
+				return nil, exchange.Errorf("%q is not exactly one of the baseline's roles: %s", fold(part),
+					im.knownRoles())
 			}
 			roles = append(roles, found[0])
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/tableinput"
 	"xinqiao/exchange/internal/core/normalize"
@@ -147,7 +148,7 @@ func open(data []byte, id column, tally *table.Tally) (*table.Reader, error) {
 		return nil, err
 	}
 	defer r.Close()
-	return nil, cli.Hint(cli.Errorf("no column of operator IDs, such as 工号 or id"), "name it with --id-column")
+	return nil, cli.Hint(exchange.Errorf("no column of operator IDs, such as 工号 or id"), "name it with --id-column")
 }
 
 // find returns the position of the column, or -1.
@@ -162,7 +163,7 @@ func (c column) find(r *table.Reader) (int, error) {
 		case err != nil:
 			return 0, err
 		case found >= 0 && found != i:
-			return 0, cli.Errorf("columns %q and %q mean the same: choose one with %s", r.Columns()[found],
+			return 0, exchange.Errorf("columns %q and %q mean the same: choose one with %s", r.Columns()[found],
 				r.Columns()[i], c.flag)
 		default:
 			found = i
@@ -173,10 +174,10 @@ func (c column) find(r *table.Reader) (int, error) {
 
 func checkWhole(cmd *cobra.Command, c table.Completeness, rows int) error {
 	if rows == 0 {
-		return cli.Errorf("the table lists nobody")
+		return exchange.Errorf("the table lists nobody")
 	}
 	if missing := c.Missing(); missing != nil {
-		return cli.Errorf("%w: export all rows, or correct what the file says", missing)
+		return exchange.Errorf("%w: export all rows, or correct what the file says", missing)
 	}
 	for _, doubt := range c.Doubts() {
 		cli.Notef(cmd, "check that the table is complete: %s\n", cli.Visible(cli.LocaleOf(cmd).Translate(doubt)))

@@ -37,7 +37,8 @@ func SignOrder(s governance.Snapshot, keys *keyring.Keyring, now time.Time,
 	case keys.Use(current.Key, keys.EncPublic()) != nil:
 		return nil, errors.New("the keyring lacks the key of the authority's certificate in the ledger")
 	case now.After(current.NotAfter) && slices.ContainsFunc(changes, ordinary):
-		return nil, cli.Hint(cli.Errorf("the authority's certificate expired at %s", cli.LocalTime(current.NotAfter)),
+		return nil, cli.Hint(exchange.Errorf("the authority's certificate expired at %s",
+			cli.LocalTime(current.NotAfter)),
 			"run xinqiao authority renew first; see xinqiao manual operate/renewal")
 	}
 	return s.Order(gm.Emmansun(), keys, now, changes...)
@@ -102,7 +103,7 @@ func OpenAuthority(cmd *cobra.Command) (*keyring.Keyring, []byte, error) {
 	}
 	authority, err := keyring.Open(cli.Flag(cmd, "keyring"), secret, gm.Emmansun())
 	if err != nil {
-		return nil, nil, cli.Errorf("open the authority's keyring: %w", err)
+		return nil, nil, exchange.Errorf("open the authority's keyring: %w", err)
 	}
 	return authority, secret, nil
 }

@@ -44,7 +44,7 @@ func Department(cmd *cobra.Command, name string) (governance.Snapshot, governanc
 	s, err := Read(cmd)
 	dept := exchange.Dept(name)
 	if err == nil && (!dept.Valid() || dept == exchange.Authority) {
-		err = cli.Errorf("%q is not a department ID", name)
+		err = exchange.Errorf("%q is not a department ID", name)
 	}
 	return s, s.Member(dept), err
 }

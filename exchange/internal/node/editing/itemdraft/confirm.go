@@ -60,7 +60,7 @@ func (d *draft) askUntilTotalFits(ctx context.Context, report quality.Report) (_
 			break
 		}
 		fmt.Fprintf(d.Progress, "\n%s\n", d.explainTotal(report, difference))
-		fmt.Fprintln(d.Progress, d.sayf("Please answer the questions again. If none of them covers the difference, "+
+		fmt.Fprintln(d.Progress, d.sprintf("Please answer the questions again. If none of them covers the difference, "+
 			"stop with Ctrl-C, and add a status column to the data."))
 		d.expectedTotal = ""
 		d.contract = given.clone()
@@ -115,15 +115,15 @@ func (d *draft) proposeFrom(report quality.Report) (changed bool) {
 func (d *draft) askConfirmation(report quality.Report) (line quality.SummaryLine, confirmed bool) {
 	lines := report.Profile.Reading.Summary()
 	lines, total := lines[:len(lines)-1], lines[len(lines)-1]
-	text := []string{d.sayf("This is how the node will read the data of %s:", d.Item), ""}
+	text := []string{d.sprintf("This is how the node will read the data of %s:", d.Item), ""}
 	for i, l := range lines {
 		text = append(text, fmt.Sprintf("%3d  %s", i+1, d.say(l.Text)))
 	}
 	text = append(text, "", d.say(total.Text))
 	text = append(text, d.summaryNotes(report)...)
 	text = append(text, "")
-	question := d.sayf("Press Enter if this is right. Type a line's number to change it, or q to stop.")
-	again := d.sayf("That is not a line's number, from 1 to %d.", len(lines)) + " " + question
+	question := d.sprintf("Press Enter if this is right. Type a line's number to change it, or q to stop.")
+	again := d.sprintf("That is not a line's number, from 1 to %d.", len(lines)) + " " + question
 	for prompt := strings.Join(append(text, question), "\n"); d.aborted == nil; prompt = again {
 		var answer string
 		answer, d.aborted = d.Confirm(prompt)
@@ -148,13 +148,13 @@ func (d *draft) summaryNotes(report quality.Report) (notes []string) {
 		fields = append(fields, fmt.Sprintf("%s=%s", f.Name, f.column.title()))
 	}
 	if !d.Match {
-		notes = append(notes, d.sayf("Fields (choose others with --field): %s", strings.Join(fields, ", ")))
+		notes = append(notes, d.sprintf("Fields (choose others with --field): %s", strings.Join(fields, ", ")))
 	}
 	if difference := checkTotal(report, d.expectedTotal); difference != nil {
 		notes = append(notes, d.say(difference))
 	}
 	if report.IncompleteKey != nil {
-		notes = append(notes, d.sayf(`The item will not certify "no record" yet: %v`, report.IncompleteKey))
+		notes = append(notes, d.sprintf(`The item will not certify "no record" yet: %v`, report.IncompleteKey))
 	}
 	return notes
 }

@@ -113,7 +113,7 @@ func (r Request) Add(ctx context.Context) (Result, error) {
 	if err := d.checkMatchFlags(); err != nil {
 		return Result{}, err
 	}
-	fmt.Fprintln(r.Progress, d.sayf("reading the data"))
+	fmt.Fprintln(r.Progress, d.sprintf("reading the data"))
 	if err := d.readAskingSheet(ctx); err != nil {
 		return Result{}, err
 	}
@@ -146,7 +146,7 @@ func (r Request) Add(ctx context.Context) (Result, error) {
 	if err := d.interview.err(); err != nil {
 		return Result{}, err
 	}
-	fmt.Fprintln(r.Progress, d.sayf("checking the drafts"))
+	fmt.Fprintln(r.Progress, d.sprintf("checking the drafts"))
 	return d.save(ctx)
 }
 
@@ -157,7 +157,7 @@ func (d *draft) readAskingSheet(ctx context.Context) error {
 	if !ok || d.prompt == nil {
 		return err
 	}
-	help := d.sayf("several sheets have data. Which is the main one, or the newest? The others come later.")
+	help := d.sprintf("several sheets have data. Which is the main one, or the newest? The others come later.")
 	d.resolve("--sheet", help+"\n      "+strings.Join(several.Names, ", "), "", func(answer string) error {
 		d.Sheet = answer
 		return checkChoices(several.Names, answer)

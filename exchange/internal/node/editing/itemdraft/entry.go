@@ -63,7 +63,7 @@ func (d *draft) askEntry() {
 	e.Class = d.text("class")
 	e.Updated = d.oneOf("updated", "realtime", "daily", "weekly", "monthly", "quarterly", "yearly", "irregular")
 	e.Grade = d.oneOf("grade", "general", "important")
-	d.ask("sensitive", d.fieldNames()+"\n      "+d.sayf("categories: %s", strings.Join(exchange.Categories(), ", ")),
+	d.ask("sensitive", d.fieldNames()+"\n      "+d.sprintf("categories: %s", strings.Join(exchange.Categories(), ", ")),
 		d.setSensitive)
 	personal := d.subject.kind() == exchange.Person
 	for _, f := range d.fields {

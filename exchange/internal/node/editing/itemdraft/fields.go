@@ -28,7 +28,7 @@ func (d *draft) describe(columns []*column) string {
 	for _, c := range columns {
 		line := fmt.Sprintf("%d %s (%s)", slices.Index(d.columns, c)+1, c.title(), c.fieldType())
 		if c.coded() {
-			line += d.sayf(", needs --codes")
+			line += d.sprintf(", needs --codes")
 		}
 		if c.title() != "" {
 			lines = append(lines, line)
@@ -87,7 +87,7 @@ func (d *draft) fieldNames() string {
 	for _, f := range d.fields {
 		names = append(names, string(f.Name))
 	}
-	return d.sayf("fields: %s", cmp.Or(strings.Join(names, ", "), d.sayf("those of --field")))
+	return d.sprintf("fields: %s", cmp.Or(strings.Join(names, ", "), d.sprintf("those of --field")))
 }
 
 func (d *draft) askFields() {
@@ -107,10 +107,10 @@ func (d *draft) askFields() {
 			given[f] = cmp.Or(given[f], "keep")
 		}
 		if f.column.coded() || given[f] != "" {
-			help := d.sayf("what the codes mean, as 1=男,2=女; or keep, to share them unchanged; " +
+			help := d.sprintf("what the codes mean, as 1=男,2=女; or keep, to share them unchanged; " +
 				"or number, for a quantity")
 			if codes := f.unmapped(); codes != "" {
-				help += "\n      " + d.sayf("codes in the data: %s", codes)
+				help += "\n      " + d.sprintf("codes in the data: %s", codes)
 			}
 			d.resolve("--codes "+string(f.Name), help, given[f], f.setCodes)
 		}

@@ -108,7 +108,7 @@ func (v *interview) say(message error) string {
 	return v.translate(message)
 }
 
-func (v *interview) sayf(format string, args ...any) string {
+func (v *interview) sprintf(format string, args ...any) string {
 	return v.say(exchange.Messagef(format, args...))
 }
 
@@ -138,7 +138,7 @@ func (v *interview) resolve(label, help, answer string, accept func(string) erro
 			if err == nil {
 				return
 			}
-			question = v.sayf("%s: %v\n      expected: %s", label, err, help)
+			question = v.sprintf("%s: %v\n      expected: %s", label, err, help)
 		}
 		if v.prompt == nil {
 			v.problems = append(v.problems, question)
@@ -160,7 +160,7 @@ func (v *interview) text(flag string) (text string) {
 }
 
 func (v *interview) oneOf(flag string, choices ...string) (choice string) {
-	v.ask(flag, v.sayf("one of: %s", strings.Join(choices, ", ")), func(answer string) error {
+	v.ask(flag, v.sprintf("one of: %s", strings.Join(choices, ", ")), func(answer string) error {
 		choice = answer
 		return checkChoices(choices, answer)
 	})
@@ -176,7 +176,7 @@ func (v *interview) someOf(flag string, terms []policy.Term) (chosen []string) {
 	if len(choices) == 1 && !v.given(flag) {
 		return choices
 	}
-	v.ask(flag, v.sayf("one or more of these codes: %s", strings.Join(labels, ", ")), func(answer string) error {
+	v.ask(flag, v.sprintf("one or more of these codes: %s", strings.Join(labels, ", ")), func(answer string) error {
 		chosen = splitList(answer)
 		return checkChoices(choices, chosen...)
 	})

@@ -13,10 +13,10 @@ import (
 // checkMatchFlags refuses the answers that do not apply to this kind of item.
 func (d *draft) checkMatchFlags() error {
 	flags := []string{"batch", "matches"}
-	problem := d.sayf("it needs --match")
+	problem := d.sprintf("it needs --match")
 	if d.Match {
 		flags = []string{"field", "codes", "date-order", "param", "rows", "unit", "allow", "issued-code"}
-		problem = d.sayf("leave it out: a match compares a number and a name (--name-column), and discloses no values")
+		problem = d.sprintf("leave it out: a match compares a number and a name (--name-column), and discloses no values")
 	}
 	for _, flag := range flags {
 		if d.given(flag) {
@@ -24,7 +24,7 @@ func (d *draft) checkMatchFlags() error {
 		}
 	}
 	if d.Match && d.Response != "" {
-		d.problems = append(d.problems, d.sayf("--response: a match needs all rows: use --file or --query"))
+		d.problems = append(d.problems, d.sprintf("--response: a match needs all rows: use --file or --query"))
 	}
 	return d.interview.err()
 }
@@ -40,12 +40,12 @@ func (d *draft) about() exchange.SubjectKind {
 // askMatch takes the place of the questions about fields and rows.
 func (d *draft) askMatch() {
 	if d.subject.kind() != exchange.Person {
-		d.problems = append(d.problems, d.sayf("--subject: a match needs a column with citizen numbers"))
+		d.problems = append(d.problems, d.sprintf("--subject: a match needs a column with citizen numbers"))
 	}
 	supervises := func(role policy.Term) bool { return role.Code == string(policy.Supervisor) }
 	if !slices.ContainsFunc(d.Book.Baseline.Roles, supervises) {
 		d.problems = append(d.problems,
-			d.sayf("--match: a supervisor signs each match: ask the sharing authority to add that role to the baseline"))
+			d.sprintf("--match: a supervisor signs each match: ask the sharing authority to add that role to the baseline"))
 	}
 	d.askNames()
 	d.assume("allow", string(exchange.MatchField)+":exists")

@@ -159,9 +159,9 @@ func (d *draft) askOnTerminal(q DataQuestion) []string {
 	}
 	var help []string
 	if q.Choices != nil {
-		help = append(help, d.sayf("Type their numbers, as in 1,3, or one of these words:"))
+		help = append(help, d.sprintf("Type their numbers, as in 1,3, or one of these words:"))
 	} else if q.Count {
-		help = append(help, d.sayf("Type the number, or:"))
+		help = append(help, d.sprintf("Type the number, or:"))
 	}
 	for _, c := range q.Others {
 		word := "    " + c.Key + " (" + chineseKeys()[c.Key] + ")"
@@ -176,7 +176,7 @@ func (d *draft) askOnTerminal(q DataQuestion) []string {
 		if keys := q.parse(typed); q.accepts(keys) && d.aborted == nil {
 			return keys
 		}
-		prompt = d.sayf("That is not one of the answers.") + "\n" + strings.Join(append(lines, help...), "\n")
+		prompt = d.sprintf("That is not one of the answers.") + "\n" + strings.Join(append(lines, help...), "\n")
 	}
 	return nil
 }

@@ -93,7 +93,7 @@ func (d *draft) takeDeclaration() {
 	switch {
 	case !d.given("declare"):
 	case d.Query == "":
-		d.problems = append(d.problems, "--declare: "+d.sayf("it needs --query"))
+		d.problems = append(d.problems, "--declare: "+d.sprintf("it needs --query"))
 	default:
 		d.knownReloads.declared = d.oneOf("declare", neverReloaded, storedRows)
 	}

@@ -115,7 +115,7 @@ func (d *draft) askRows() {
 	}
 	help := d.fieldNames()
 	if proposal != "" {
-		help = d.sayf("%d of %d subjects have several rows, at most %d; proposed: %s", r.several, r.subjects,
+		help = d.sprintf("%d of %d subjects have several rows, at most %d; proposed: %s", r.several, r.subjects,
 			r.most, proposal)
 		if d.inTrial() || d.proposing() {
 			d.assume("rows", proposal)

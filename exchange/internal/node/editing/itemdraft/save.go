@@ -94,7 +94,7 @@ func (d *draft) checkSource(ctx context.Context) (quality.Report, error) {
 func (d *draft) scan(ctx context.Context, c department.Config) (quality.Report, error) {
 	cfg := d.Config
 	cfg.Sources = map[string]department.Config{d.origin.location().source: c}
-	progress := func(_ exchange.Item, rows int) { fmt.Fprintln(d.Progress, d.sayf("%d rows read", rows)) }
+	progress := func(_ exchange.Item, rows int) { fmt.Fprintln(d.Progress, d.sprintf("%d rows read", rows)) }
 	reports, err := maintain.CheckItems(ctx, cfg, []exchange.CatalogueItem{d.entry}, d.Clock, progress)
 	if reports[0].Error != "" {
 		err = errors.New(reports[0].Error)

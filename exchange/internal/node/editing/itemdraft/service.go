@@ -85,7 +85,7 @@ func (s *serviceOrigin) findRows(d *draft) error {
 	} else if len(choices) == 1 {
 		d.assume("record", choices[0])
 	}
-	d.ask("record", d.sayf("with identifiers: %s", strings.Join(choices, ", ")), func(answer string) (err error) {
+	d.ask("record", d.sprintf("with identifiers: %s", strings.Join(choices, ", ")), func(answer string) (err error) {
 		s.record = strings.TrimSuffix(answer, "/")
 		s.rows, err = config.Sample(s.response, s.record)
 		return err

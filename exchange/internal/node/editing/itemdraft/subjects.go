@@ -120,7 +120,7 @@ func (d *draft) askRole(c *column) {
 }
 
 func (d *draft) promptRole(c *column) {
-	help := d.sayf("this column has identifiers too. Should a request about one of these people return the row as " +
+	help := d.sprintf("this column has identifiers too. Should a request about one of these people return the row as " +
 		"theirs? Answer yes for a co-owner, and no for a relative or an agent.\n      one of: yes, no")
 	d.resolve(c.title(), help, "", func(answer string) error {
 		answer = yesOrNo(answer)

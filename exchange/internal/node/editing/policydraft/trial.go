@@ -23,7 +23,7 @@ type TrialMatter struct {
 	Definition   matter.Definition
 	Text         []byte // of the definition
 	Baseline     string // the file's path
-	Standing     governance.Snapshot
+	Snapshot     governance.Snapshot
 	Lead, Holder host.Config
 	Supervisor   exchange.Operator // who joins the lead's operators
 }
@@ -71,9 +71,9 @@ func (m TrialMatter) Draft(now time.Time) error {
 func (m TrialMatter) extend(text []byte, vocabulary *rule.Vocabulary) ([]byte, error) {
 	d := m.Definition
 	var parsed governance.RuleBook
-	change, err := m.Standing.NewBaseline(text)
-	m.Standing.Rules = &governance.RuleSnapshot{Baseline: change.Content}
-	err = cmp.Or(err, parsed.LoadBaseline(m.Holder.Department, m.Standing))
+	change, err := m.Snapshot.NewBaseline(text)
+	m.Snapshot.Rules = &governance.RuleSnapshot{Baseline: change.Content}
+	err = cmp.Or(err, parsed.LoadBaseline(m.Holder.Department, m.Snapshot))
 	base := parsed.Baseline
 	add := func(key string, list *[]policy.Term, code string, title matter.Text) {
 		if err == nil && !slices.ContainsFunc(*list, func(t policy.Term) bool { return t.Code == code }) {
