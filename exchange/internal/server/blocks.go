@@ -50,7 +50,7 @@ func (s *server) blocks(r call) (any, error) {
 
 func (s *server) liftingToSign(r call, in exchange.Lifting) (any, error) {
 	message, err := s.cfg.Blocks.LiftingToSign(r.Context(), r.id, in)
-	return api.OfficersStatement{message}, err
+	return api.OfficersStatement{Message: message}, err
 }
 
 func (s *server) liftBlock(r call, in exchange.Lifting) (any, error) {

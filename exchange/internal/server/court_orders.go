@@ -34,5 +34,5 @@ func (s *server) courtOrderToSign(r call, in api.CourtOrder) (any, error) {
 		return nil, err
 	}
 	message, err := s.cfg.CourtOrders.CourtOrderToSign(r.Context(), in.Domain())
-	return api.OfficersStatement{message}, err
+	return api.OfficersStatement{Message: message}, err
 }

@@ -44,7 +44,7 @@ func (s *server) listWatches(r call) (any, error) {
 	list, next, err := paged(s, r, func(p exchange.Page) ([]exchange.Watch, string, error) {
 		return s.cfg.Events.Watches().List(r.Context(), r.sys.Name, p)
 	})
-	return api.WatchPage{list, next}, err
+	return api.WatchPage{Watches: list, Next: next}, err
 }
 
 func (s *server) showWatch(r call) (any, error) {

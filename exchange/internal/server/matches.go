@@ -48,7 +48,8 @@ func (s *server) toMatch(r call, m matches.Match) api.Match {
 	if m.Problem == nil {
 		return api.Match{Match: m}
 	}
-	return api.Match{m, &api.MatchProblem{*m.Problem, s.reasons(m.Problem.Reasons, language(r.Request))}}
+	reasons := s.reasons(m.Problem.Reasons, language(r.Request))
+	return api.Match{Match: m, Problem: &api.MatchProblem{Problem: *m.Problem, Reasons: reasons}}
 }
 
 // onMatch returns the handler of a route about one match that has no body.

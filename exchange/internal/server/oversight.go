@@ -84,7 +84,7 @@ func (s *server) flags(r call) (any, error) {
 		Since: c.since, Page: c.page}
 	asOf := s.asOf()
 	list, next, err := s.cfg.Oversight.Flags(r.Context(), r.sys.Name, q)
-	return api.FlagPage{append([]exchange.Flag{}, list...), c.listing.cursor(next), asOf}, err
+	return api.FlagPage{Flags: append([]exchange.Flag{}, list...), Next: c.listing.cursor(next), AsOf: asOf}, err
 }
 
 func (s *server) reviews(r call) (any, error) {
@@ -95,7 +95,7 @@ func (s *server) reviews(r call) (any, error) {
 	q := exchange.ReviewQuery{State: exchange.ReviewState(c.values.Get("state")), Since: c.since, Page: c.page}
 	asOf := s.asOf()
 	list, next, err := s.cfg.Oversight.Reviews(r.Context(), r.sys.Name, q)
-	return api.ReviewPage{append([]exchange.Review{}, list...), c.listing.cursor(next), asOf}, err
+	return api.ReviewPage{Reviews: append([]exchange.Review{}, list...), Next: c.listing.cursor(next), AsOf: asOf}, err
 }
 
 func (s *server) flag(r call) (any, error) {

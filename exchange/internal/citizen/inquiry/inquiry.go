@@ -25,8 +25,9 @@ const (
 	counterQuota = 100
 	// maxRunning bounds the inquiries that a member answers at once, so that they leave CPU time for exchanges.
 	maxRunning = 4
-	// RateLimit is that of Config.Queue. It is quicker than the portal's, so that a page does not wait twice.
-	RateLimit = 10 * time.Millisecond
+	// Interval is the time between two turns of Config.Queue. It is shorter than the portal's, so that a page does not
+	// wait twice.
+	Interval = 10 * time.Millisecond
 )
 
 // Config is what a Service needs. Every field is required.

@@ -40,7 +40,7 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 	ready := func() error { return b.Service.Ready("node.Public") }
 
 	network := inquiry.New(inquiry.Config{Member: p, Post: h.Peers.Citizen, Members: members, Revoked: people.Check,
-		Record: b.Views.Record, Sync: b.Cluster.SyncWithLeader, Queue: h.Priority.NewQueue(inquiry.RateLimit),
+		Record: b.Views.Record, Sync: b.Cluster.SyncWithLeader, Queue: h.Priority.NewQueue(inquiry.Interval),
 		MayAct: b.Consents.MayAct, Shared: b.Query.SharedRecorder, Transport: h.OIDC()})
 	predecessors := host.NewPredecessors(h)
 	blocks := block.New(p, block.Config{Send: network.Send, Audit: b.Views.Record, Predecessor: predecessors.Keys})

@@ -73,10 +73,10 @@ func (d *draft) askUntilTotalFits(ctx context.Context, report quality.Report) (_
 
 // explainTotal adds to a result of checkTotal what each column has done to the count.
 func (d *draft) explainTotal(report quality.Report, difference *exchange.Message) string {
-	text := d.say(difference)
+	text := d.localise(difference)
 	for _, line := range report.Profile.Reading.Summary() {
 		if line.Topic == quality.TopicValues {
-			text += "\n      " + d.say(line.Text)
+			text += "\n      " + d.localise(line.Text)
 		}
 	}
 	return text
@@ -117,9 +117,9 @@ func (d *draft) askConfirmation(report quality.Report) (line quality.SummaryLine
 	lines, total := lines[:len(lines)-1], lines[len(lines)-1]
 	text := []string{d.sprintf("This is how the node will read the data of %s:", d.Item), ""}
 	for i, l := range lines {
-		text = append(text, fmt.Sprintf("%3d  %s", i+1, d.say(l.Text)))
+		text = append(text, fmt.Sprintf("%3d  %s", i+1, d.localise(l.Text)))
 	}
-	text = append(text, "", d.say(total.Text))
+	text = append(text, "", d.localise(total.Text))
 	text = append(text, d.summaryNotes(report)...)
 	text = append(text, "")
 	question := d.sprintf("Press Enter if this is right. Type a line's number to change it, or q to stop.")
@@ -151,7 +151,7 @@ func (d *draft) summaryNotes(report quality.Report) (notes []string) {
 		notes = append(notes, d.sprintf("Fields (choose others with --field): %s", strings.Join(fields, ", ")))
 	}
 	if difference := checkTotal(report, d.expectedTotal); difference != nil {
-		notes = append(notes, d.say(difference))
+		notes = append(notes, d.localise(difference))
 	}
 	if report.IncompleteKey != nil {
 		notes = append(notes, d.sprintf(`The item will not certify "no record" yet: %v`, report.IncompleteKey))

@@ -100,8 +100,8 @@ func (v *interview) err() error {
 
 func (v *interview) given(flag string) bool { return len(v.answers[flag]) > 0 }
 
-// say returns a message in the user's language.
-func (v *interview) say(message error) string {
+// localise returns a message in the user's language.
+func (v *interview) localise(message error) string {
 	if v.translate == nil {
 		return message.Error()
 	}
@@ -109,14 +109,14 @@ func (v *interview) say(message error) string {
 }
 
 func (v *interview) sprintf(format string, args ...any) string {
-	return v.say(exchange.Messagef(format, args...))
+	return v.localise(exchange.Messagef(format, args...))
 }
 
 // ask passes the answer to a question to accept. Repeated flags are joined with commas.
 func (v *interview) ask(flag, choices string, accept func(string) error) {
 	all := Request{}.Questions()
 	help := all[slices.IndexFunc(all, func(q Question) bool { return q.Flag == flag })].Help
-	help = v.say(errors.New(strings.ReplaceAll(help, "`", ""))) // the flag's help has the same key
+	help = v.localise(errors.New(strings.ReplaceAll(help, "`", ""))) // the flag's help has the same key
 	if choices != "" {
 		help += "\n      " + choices
 	}

@@ -153,9 +153,9 @@ func (q DataQuestion) parse(typed string) (keys []string) {
 
 // askOnTerminal is the owner who answers prompts.
 func (d *draft) askOnTerminal(q DataQuestion) []string {
-	lines := []string{d.say(q.Text)}
+	lines := []string{d.localise(q.Text)}
 	for _, c := range q.Choices {
-		lines = append(lines, "    "+q.label(c)+"  "+d.say(c.Text))
+		lines = append(lines, "    "+q.label(c)+"  "+d.localise(c.Text))
 	}
 	var help []string
 	if q.Choices != nil {
@@ -166,7 +166,7 @@ func (d *draft) askOnTerminal(q DataQuestion) []string {
 	for _, c := range q.Others {
 		word := "    " + c.Key + " (" + chineseKeys()[c.Key] + ")"
 		if c.Key != yes && c.Key != no {
-			word += "  " + d.say(c.Text)
+			word += "  " + d.localise(c.Text)
 		}
 		help = append(help, word)
 	}
