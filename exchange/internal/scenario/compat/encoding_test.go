@@ -3,6 +3,7 @@
 package compat
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -21,15 +22,30 @@ func TestStructTags(t *testing.T) {
 	compareReleases(t, taggedStructs, compareStructs)
 }
 
+// mergedStructs names the struct that has replaced one with the same fields.
+var mergedStructs = map[string]string{
+	"exchange/api.Erasure":       "exchange.Erasure",
+	"exchange/api.Field":         "exchange.View",
+	"exchange/api.Notice":        "exchange.Notice",
+	"exchange/api.Proof":         "exchange.LedgerProof",
+	"exchange/api.Signature":     "exchange/cases.Signature",
+	"exchange/api.Subject":       "exchange.Subject",
+	"exchange/admin.OverduePage": "exchange/api.OverduePage",
+	"exchange/node.OverduePage":  "exchange/api.OverduePage",
+}
+
 func compareStructs(t *testing.T, released, structs map[string][]string) {
 	announced := announcedBreaks(t)
 	for name, want := range released {
+		if name == "exchange/api.message" { // it decoded a file that was embedded in the same program
+			continue
+		}
 		// Only a JSON name may be given up. CBOR keys and YAML names are always stored.
 		want = slices.DeleteFunc(want, func(field string) bool {
 			name, isJSON := strings.CutPrefix(field, "json ")
 			return isJSON && announced[name]
 		})
-		if got, ok := structs[name]; ok {
+		if got, ok := structs[cmp.Or(mergedStructs[name], name)]; ok {
 			if lost := without(want, got); len(lost) > 0 {
 				t.Errorf("%s lost or changed %q", name, lost)
 			}
