@@ -17,6 +17,8 @@ type domains struct {
 	oversight assemble.Oversight
 	citizen   assemble.Citizen
 	stamps    assemble.Timestamps
+	overview  assemble.Overview
+	renewals  assemble.Renewals
 }
 
 // openDomains wires the domains in the order of their dependencies.
@@ -43,9 +45,11 @@ func (n *Node) openDomains() (err error) {
 	}
 	d.citizen = assemble.NewCitizen(base, d.core, d.supply, d.casework, d.oversight, n.people)
 	d.stamps = assemble.NewTimestamps(base, n.newDB())
+	d.overview = assemble.NewOverview(base)
+	d.renewals = assemble.NewRenewals(base)
 	d.parts = []assemble.Part{assemble.NewLedger(base), assemble.NewExchange(base), d.oversight.Part, d.core.Part,
 		d.supply.Part, privacy.Part, items, d.casework.Part, d.citizen.Part, assemble.NewReadable(base),
-		d.stamps.Part}
+		d.stamps.Part, d.overview.Part, d.renewals.Part}
 	owners := &n.services.Member.Lifecycle
 	for _, part := range d.parts {
 		owners.Add(part.Owners...)

@@ -57,6 +57,7 @@ type Node struct {
 	domains   domains
 	dbs       []*records.DB // all but the broker's
 	people    *host.PersonLists
+	started   atomic.Bool // all components exist
 	published atomic.Bool // all components exist, and the initial facts are on the ledger
 	cancel    context.CancelFunc
 	wg        sync.WaitGroup
@@ -177,6 +178,7 @@ func (n *Node) run(ctx context.Context) error {
 		work = append(work, part.AllJobs(n.restored.await, n.cluster.Clock.Agreed)...)
 	}
 	n.host.Ledger.Start(n.cluster.Replica)
+	n.started.Store(true)
 	n.wg.Go(func() {
 		runUpgradeMode(ctx, n.host, n.cluster) // the jobs and the other nodes' requests wait for the next two steps
 		n.restored.run(ctx)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"sync/atomic"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/node/cluster"
@@ -24,7 +25,9 @@ func (n *Node) openChannels(ctx context.Context) error {
 		return fmt.Errorf("listen.peer: %w", err)
 	}
 	config := n.cluster.PeerConfig()
-	config.Services, config.Standby = n.peerServices, n.pair.Answer
+	config.Services = n.peerServices(&n.published)
+	config.Started = n.peerServices(&n.started)
+	config.Standby = n.pair.Answer
 	identify := config.PeerOf
 	config.PeerOf = func(conn net.Conn) (exchange.Dept, bool) {
 		dept, known := identify(conn)
@@ -43,14 +46,16 @@ func (n *Node) openChannels(ctx context.Context) error {
 	return nil
 }
 
-// peerServices returns the domains' handlers for other nodes, once this node has published its facts.
-func (n *Node) peerServices() (*peer.ServerConfig, error) {
-	if err := n.pair.unavailable(); err != nil {
-		return nil, err
+// peerServices returns a function that supplies the domains' handlers for other nodes, once ready is set.
+func (n *Node) peerServices(ready *atomic.Bool) func() (*peer.ServerConfig, error) {
+	return func() (*peer.ServerConfig, error) {
+		if err := n.pair.unavailable(); err != nil {
+			return nil, err
+		}
+		if !ready.Load() {
+			return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "node.Peer",
+				Msg: "the node is starting", Hint: "retry shortly with the same idempotency key"}
+		}
+		return &n.front.Peer, nil
 	}
-	if !n.published.Load() {
-		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "node.Peer",
-			Msg: "the node is starting", Hint: "retry shortly with the same idempotency key"}
-	}
-	return &n.front.Peer, nil
 }

@@ -109,6 +109,12 @@ type ServerConfig struct {
 	// Citizen, Roll, Disposals and JointCall for each call, or the reason why they are not ready. So a node can
 	// replicate the ledger while it starts.
 	Services func() (*ServerConfig, error)
+	// Report returns this node's signed report about itself.
+	Report func(ctx context.Context, from exchange.Dept, message []byte) ([]byte, error)
+	// Renewal returns this department's renewal request, or receives the reply to it.
+	Renewal func(ctx context.Context, from exchange.Dept, message []byte) ([]byte, error)
+	// Started, if set, supplies Report and Renewal as Services does the others. They also work in upgrade mode.
+	Started func() (*ServerConfig, error)
 	// Standby answers a replication message. Only the department Self may send one.
 	Standby func(ctx context.Context, message []byte) ([]byte, error)
 	Self    exchange.Dept
@@ -335,9 +341,12 @@ func (s *Server) answer(ctx context.Context, from exchange.Dept, path string, bo
 	case path == pathLeaves && s.cfg.Archive != nil:
 		return s.leaves(body)
 	}
-	services := &s.cfg
-	if s.cfg.Services != nil {
-		if services, err = s.cfg.Services(); err != nil {
+	services, supply := &s.cfg, s.cfg.Services
+	if path == pathReport || path == pathRenewal {
+		supply = s.cfg.Started
+	}
+	if supply != nil {
+		if services, err = supply(); err != nil {
 			return nil, err
 		}
 	}
@@ -373,6 +382,10 @@ func (c *ServerConfig) call(ctx context.Context, from exchange.Dept, path string
 		return c.Disposals(ctx, from, body)
 	case path == pathWatch && c.Watches != nil:
 		return c.Watches.Watch(ctx, from, body)
+	case path == pathReport && c.Report != nil:
+		return c.Report(ctx, from, body)
+	case path == pathRenewal && c.Renewal != nil:
+		return c.Renewal(ctx, from, body)
 	}
 	return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Msg: "this node does not serve the route now"}
 }

@@ -38,6 +38,8 @@ const (
 	pathHealth     = "/peer/v1/health"
 	pathRoll       = "/peer/v1/roll"
 	pathDisposals  = "/peer/v1/disposals"
+	pathReport     = "/peer/v1/report"
+	pathRenewal    = "/peer/v1/renewal"
 )
 
 const contentType = "application/cbor"
@@ -71,6 +73,10 @@ func limitsOf(path string) (l limits, ok bool) {
 		return limits{maxAsk, maxReply, 30 * time.Second}, true
 	case pathDisposals:
 		return limits{maxAsk, maxAsk, 5 * time.Second}, true
+	case pathReport:
+		return limits{maxSmall, maxAsk, 5 * time.Second}, true
+	case pathRenewal:
+		return limits{maxAsk, maxAsk, 30 * time.Second}, true
 	case pathFrame:
 		return limits{maxFrame, maxSmall, 5 * time.Second}, true
 	case pathCosign, pathRound:

@@ -212,6 +212,8 @@ type Config struct {
 	CallDuties CallDuties
 	// Timestamps is optional in the same way.
 	Timestamps Timestamps
+	// Overview is optional in the same way.
+	Overview Overview
 	// Read, if set, runs each handler that answers from this node's replica, or refuses while the replica is behind.
 	Read func(ctx context.Context, handler func() error) error
 	// Unit takes the place of Exchanges, Authorities, Ledger and Notices for the systems of a

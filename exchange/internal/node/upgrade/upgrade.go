@@ -89,11 +89,11 @@ func (m *Mode) CheckEntry(e ledger.Entry) error {
 
 // operations lists the admin operations that work in upgrade mode, by what they are needed for.
 const operations = `
-	/standing /orders /features /certificates` + // the sharing authority's changes, and renewals
+	/standing /inbox /orders /features /certificates /renewals` + // the sharing authority's changes, and renewals
 	` /rules /roster /roster/tags /suspensions /systems/reload /sources/reload` + // what will apply afterwards
 	` /backup /vault/repair /archive /archive/shard /archive/evidence /archive/hashes` + // keeping the data safe
 	` /standby/status /standby/switch /standby/promote` + // choosing the host that votes
-	` /status /systems /systems/signed /sources /vault/check /withheld /blocks/unanswered` // diagnosis
+	` /overview /status /systems /systems/signed /sources /vault/check /withheld /blocks/unanswered` // diagnosis
 
 // CheckOperation refuses, in upgrade mode, every admin operation that is not needed to leave the mode.
 func (m *Mode) CheckOperation(path string) error {
