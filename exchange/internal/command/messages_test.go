@@ -30,6 +30,7 @@ var foreignSources = []string{"exchange", "exchange/internal/admin", "exchange/i
 	"exchange/internal/casework/joint",
 	"exchange/internal/citizen/complaint", "exchange/internal/privacy/correction/recall",
 	"exchange/internal/readable/stamp", "exchange/internal/core/seal", "exchange/internal/peer/feature",
+	"exchange/internal/core/renewal",
 	"exchange/internal/node", "exchange/internal/node/*",
 	"exchange/internal/node/editing/*", "exchange/internal/core/normalize",
 	"exchange/internal/supply/source", "exchange/internal/supply/source/*", "exchange/internal/supply/source/database/internal/dialect",

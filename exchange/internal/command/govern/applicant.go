@@ -17,10 +17,10 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/ca"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/command/internal/joinfile"
 	"xinqiao/exchange/internal/command/internal/pki"
 	"xinqiao/exchange/internal/command/internal/render"
 	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/core/joinfile"
 	"xinqiao/ledger"
 )
 

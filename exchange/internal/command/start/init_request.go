@@ -11,8 +11,8 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
-	"xinqiao/exchange/internal/command/internal/joinfile"
 	"xinqiao/exchange/internal/command/internal/pki"
+	"xinqiao/exchange/internal/core/joinfile"
 )
 
 // joinRequest is the file that init has written for the sharing authority.

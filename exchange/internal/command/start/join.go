@@ -16,10 +16,10 @@ import (
 	"xinqiao/exchange/internal/command/internal/ca"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
-	"xinqiao/exchange/internal/command/internal/joinfile"
 	"xinqiao/exchange/internal/command/internal/localnode"
 	"xinqiao/exchange/internal/command/internal/pki"
 	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/core/joinfile"
 	"xinqiao/exchange/internal/node/maintain"
 )
 

@@ -13,7 +13,7 @@ import (
 	"xinqiao/exchange/internal/command/internal/ca"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
-	"xinqiao/exchange/internal/command/internal/joinfile"
+	"xinqiao/exchange/internal/core/joinfile"
 	"xinqiao/exchange/internal/node/host"
 )
 

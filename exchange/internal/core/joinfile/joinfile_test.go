@@ -24,7 +24,7 @@ func TestSurvivesEditorsAndMail(t *testing.T) {
 		"BOM and CRLF":     "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n"),
 		"no final newline": strings.TrimSpace(text),
 	} {
-		got, err := decode([]byte(saved), Request)
+		got, err := Decode([]byte(saved), Request)
 		if err != nil || !maps.Equal(got.Documents, want.Documents) {
 			t.Errorf("%s: %v, %v", name, got, err)
 		}
@@ -40,7 +40,7 @@ func TestNamesWhatIsWrong(t *testing.T) {
 		"":                   "damaged",
 		"\xff\xfe{\x00}\x00": "UTF-16",
 	} {
-		if _, err := decode([]byte(saved), Reply); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Decode([]byte(saved), Reply); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %s", saved, err, want)
 		}
 	}
@@ -53,7 +53,7 @@ func FuzzDecode(f *testing.F) {
 	_, text := sample(f)
 	f.Add([]byte(text))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		first, err := decode(b, Request)
+		first, err := Decode(b, Request)
 		if err != nil {
 			return
 		}
@@ -61,7 +61,7 @@ func FuzzDecode(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if second, err := decode(encoded, Request); err != nil || !maps.Equal(first.Documents, second.Documents) {
+		if second, err := Decode(encoded, Request); err != nil || !maps.Equal(first.Documents, second.Documents) {
 			t.Errorf("the file changed: %v, %v", second, err)
 		}
 	})

@@ -1,5 +1,5 @@
 // Package joinfile packs the documents that a department and the sharing authority exchange into one request file and
-// one reply file.
+// one reply file, when the department joins and when it renews its certificates.
 package joinfile
 
 import (
@@ -16,10 +16,12 @@ import (
 // Kind is the format of a file.
 type Kind string
 
-// The kinds. Neither contains a secret.
+// The kinds. None contains a secret.
 const (
-	Request Kind = "xinqiao-join-request/1"
-	Reply   Kind = "xinqiao-join-reply/1"
+	Request        Kind = "xinqiao-join-request/1"
+	Reply          Kind = "xinqiao-join-reply/1"
+	RenewalRequest Kind = "xinqiao-renewal-request/1"
+	RenewalReply   Kind = "xinqiao-renewal-reply/1"
 )
 
 // maxSize limits a file, in bytes. A reply for 60 members has about 1 MiB.
@@ -60,14 +62,15 @@ func Read(path string, kind Kind) (File, error) {
 	if err != nil {
 		return File{}, err
 	}
-	f, err := decode(b, kind)
+	f, err := Decode(b, kind)
 	if err != nil {
 		return File{}, fmt.Errorf("%s: %w", path, err)
 	}
 	return f, nil
 }
 
-func decode(b []byte, kind Kind) (f File, err error) {
+// Decode is Read for a file's content.
+func Decode(b []byte, kind Kind) (f File, err error) {
 	if len(b) > maxSize {
 		return f, fmt.Errorf("larger than %d MiB, so not a file of format %s", maxSize>>20, kind)
 	}
