@@ -2,8 +2,11 @@ package cert
 
 import (
 	"bytes"
+	"crypto/sha256"
+	"crypto/x509"
 	"encoding/hex"
 	"encoding/json"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"io"
@@ -42,14 +45,14 @@ type Record struct {
 	Serial string `json:"serial,omitempty"`
 
 	// Of Issued.
-	Kind        Kind      `json:"kind,omitempty"` // KindDepartment or KindIssuingCA
+	Kind        Kind      `json:"kind,omitempty"` // KindDepartment, KindIssuingCA or KindWeb
 	Name        string    `json:"name,omitempty"` // of the department, or of the issuing CA
 	Usage       string    `json:"usage,omitempty"`
 	Hosts       []string  `json:"hosts,omitempty"`
-	Key         string    `json:"key,omitempty"` // see KeyFingerprint
+	Key         string    `json:"key,omitempty"` // see KeyFingerprint and WebKeyFingerprint
 	From        time.Time `json:"from,omitzero"`
 	Until       time.Time `json:"until,omitzero"`
-	Fingerprint string    `json:"fingerprint,omitempty"` // SM3 of the chain as it was given out
+	Fingerprint string    `json:"fingerprint,omitempty"` // as in Description
 	Licensed    *Licensed `json:"licensed,omitempty"`
 
 	// Of Revoke.
@@ -93,6 +96,24 @@ func RecordOf(chain []byte, at time.Time) (Record, error) {
 	}
 	return Record{Event: Issued, At: at.UTC().Truncate(time.Second), Serial: d.Serial, Kind: d.Kind, Name: d.Name, Usage: d.Usage,
 		Hosts: d.Hosts, Key: KeyFingerprint(key), From: d.NotBefore.UTC(), Until: d.NotAfter.UTC(), Fingerprint: d.Fingerprint}, nil
+}
+
+// WebRecordOf returns the record of an HTTPS certificate (PEM) that was just issued. dept may be empty.
+func WebRecordOf(dept string, certPEM []byte, at time.Time) (Record, error) {
+	block, _ := pem.Decode(certPEM)
+	if block == nil {
+		return Record{}, errors.New("the web certificate is not in PEM format")
+	}
+	c, err := x509.ParseCertificate(block.Bytes)
+	if err != nil {
+		return Record{}, err
+	}
+	d := describeWeb(c)
+	key := sha256.Sum256(c.RawSubjectPublicKeyInfo)
+	return Record{
+		Event: Issued, At: at.UTC().Truncate(time.Second), Serial: d.Serial, Kind: d.Kind, Name: dept, Hosts: d.Hosts,
+		Key: hex.EncodeToString(key[:]), From: d.NotBefore.UTC(), Until: d.NotAfter.UTC(), Fingerprint: d.Fingerprint,
+	}, nil
 }
 
 // Encode returns the record as a line with its end. What it returns, ParseRecord
@@ -141,7 +162,8 @@ func (r Record) check() error {
 		departments := r.Kind == KindDepartment && deptForm.MatchString(r.Name) &&
 			(r.Usage == Signing.String() || r.Usage == Encryption.String())
 		issuing := r.Kind == KindIssuingCA && issuingName(r.Name) && r.Usage == ""
-		if !departments && !issuing || !serialForm.MatchString(r.Serial) || !digestForm.MatchString(r.Key) ||
+		web := r.Kind == KindWeb && (r.Name == "" || deptForm.MatchString(r.Name)) && r.Usage == "" && len(r.Hosts) > 0
+		if !departments && !issuing && !web || !serialForm.MatchString(r.Serial) || !digestForm.MatchString(r.Key) ||
 			!digestForm.MatchString(r.Fingerprint) || r.From.IsZero() || !r.Until.After(r.From) {
 			return errors.New("an issued certificate with a missing or malformed field")
 		}

@@ -18,7 +18,7 @@ import (
 // NewWebCA makes a P-256 certificate authority for what accepts no SM2
 // certificate: browsers, curl, Prometheus. It vouches for a node towards its own
 // department's systems, never for a department towards another. The key is plain
-// PKCS #8: keep it in a file of mode 0600.
+// PKCS #8: encrypt it before it is stored.
 func NewWebCA(name string, now time.Time, life time.Duration) (certPEM, keyPEM []byte, err error) {
 	if name == "" || len(name) > 64 || life <= 0 {
 		return nil, nil, fmt.Errorf("make web CA: %w: a name of 1 to 64 bytes and a positive lifetime are needed", ErrRequest)
@@ -80,6 +80,19 @@ func WebPublicKey(keyPEM []byte) ([]byte, error) {
 	}
 	der, err := x509.MarshalPKIXPublicKey(&private.PublicKey)
 	return pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: der}), err
+}
+
+// WebKeyFingerprint names a public key from WebPublicKey: SHA-256 of its DER encoding, hexadecimal.
+func WebKeyFingerprint(publicPEM []byte) (string, error) {
+	key, err := parseWebPublicKey(publicPEM)
+	if err != nil {
+		return "", err
+	}
+	der, err := x509.MarshalPKIXPublicKey(key)
+	if err != nil {
+		return "", err
+	}
+	return fmt.Sprintf("%x", sha256.Sum256(der)), nil
 }
 
 func parseWebPublicKey(publicPEM []byte) (*ecdsa.PublicKey, error) {

@@ -82,6 +82,7 @@ func (h *handmade) initialise(dept exchange.Dept) (raft, peer string) {
 	h.run("init", "--dir", name, "--dept", name, "--name", "部门", "--name-en", "Department", "--uscc", "11330100MB1234567X", "--synthetic",
 		"--raft", raft, "--peer", peer, "--web", web)
 	h.run("pki", "issue", "--ca", "issuing", "--dept", name, "--csr", name, "--out", post, "--host", "127.0.0.1", "-o", "json")
+	writeFile(h.t, filepath.Join(h.dir, post, "web.pub"), string(contentOf(h.t, filepath.Join(h.dir, name, "web.pub"))))
 	h.run("pki", "issue", "--web", "--ca", "ca", "--host", "127.0.0.1", "--out", post, "-o", "json")
 	writeFile(h.t, filepath.Join(h.dir, name, "web.addr"), web)
 	h.appoint(dept)
@@ -131,6 +132,7 @@ func (h *handmade) certify(dept exchange.Dept) (raft, peer string) {
 	} else {
 		h.run("pki", "issue", "--ca", "issuing", "--dept", name, "--keyring", name+"/keys.xq", "--out", name, "--host", "127.0.0.1")
 	}
+	h.run("pki", "csr", "--dept", name, "--keyring", name+"/keys.xq", "--web-key", name+"/web.key", "--out", name)
 	h.run("pki", "issue", "--web", "--ca", "ca", "--host", "127.0.0.1", "--out", name)
 	raft, peer = h.address(), h.address()
 	department(h.t, filepath.Join(h.dir, name), dept, raft, peer, h.address())

@@ -55,7 +55,7 @@ func TestInitAndJoin(t *testing.T) {
 	sum := gm.Emmansun().Sum(genesis)
 	digest := hex.EncodeToString(sum[:])
 	h.attackOnTheWay(join, digest)
-	for _, name := range []string{pki.GenesisFile, pki.SignFile, pki.EncFile, pki.WebFile, pki.WebKeyFile} {
+	for _, name := range []string{pki.GenesisFile, pki.SignFile, pki.EncFile, pki.WebFile} {
 		if _, err := os.Stat(filepath.Join(h.dir, "renshe", name)); !errors.Is(err, os.ErrNotExist) {
 			t.Fatalf("%s was put in place although what was sent did not hold: %v", name, err)
 		}

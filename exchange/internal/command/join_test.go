@@ -54,7 +54,8 @@ func TestInitRefuses(t *testing.T) {
 	}
 	before := contents(t, dir)
 	for name, info := range before {
-		if info.mode&0o077 != 0 && !strings.HasSuffix(name, ".csr") && name != pki.AdmissionFile {
+		if info.mode&0o077 != 0 && !strings.HasSuffix(name, ".csr") && name != pki.AdmissionFile &&
+			name != pki.RequestWebKey {
 			t.Errorf("%s may be read by others: %o", name, info.mode)
 		}
 	}

@@ -26,8 +26,10 @@ func TestWebCertificateWithJava(t *testing.T) {
 		t.Skip("java is not installed with its keytool")
 	}
 	path := pkiDir(t)
-	mustPKI(t, "issue", "--web", "--ca", path("ca"), "--host", "127.0.0.1", "--host", "localhost", "--out", path("m"))
-	pair, err := tls.LoadX509KeyPair(path("m/web.pem"), path("m/web.key"))
+	requestWeb(t, path)
+	mustPKI(t, "issue", "--web", "--ca", path("ca"), "--host", "127.0.0.1", "--host", "localhost", "--out", path("m"),
+		"--ca-passphrase-file", path("ca.pass"))
+	pair, err := tls.LoadX509KeyPair(path("m/web.pem"), path("host/web.key"))
 	if err != nil {
 		t.Fatal(err)
 	}

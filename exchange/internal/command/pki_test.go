@@ -54,7 +54,7 @@ func TestPKI(t *testing.T) {
 	issue := []string{"issue", "--ca", path("ca"), "--dept", "minzheng", "--keyring", path("m/keys.xq"), "--out", path("m"),
 		"--host", "10.1.0.5", "--passphrase-file", path("dept.pass"), "--ca-passphrase-file", path("ca.pass")}
 	mustPKI(t, issue...)
-	mustPKI(t, "issue", "--web", "--ca", path("ca"), "--host", "node.example", "--out", path("m"))
+	requestWeb(t, path)
 
 	keys, err := keyring.Open(path("m/keys.xq"), []byte("of the department"), gm.Emmansun())
 	if err != nil {
@@ -86,7 +86,7 @@ func TestPKI(t *testing.T) {
 		t.Error("issuing again did not make new certificates")
 	}
 	for name, mode := range map[string]fs.FileMode{
-		"ca/keys.xq": 0o600, "ca/web-ca.key": 0o600, "m/keys.xq": 0o600, "m/web.key": 0o600, "m/sign.pem": 0o644, "ca/root.pem": 0o644, "m/root.pem": 0o644,
+		"ca/keys.xq": 0o600, "ca/web-ca.key": 0o600, "m/keys.xq": 0o600, "host/web.key": 0o600, "m/sign.pem": 0o644, "ca/root.pem": 0o644, "m/root.pem": 0o644,
 	} {
 		if info, err := os.Stat(path(name)); err != nil || info.Mode().Perm() != mode {
 			t.Errorf("%s: %v, %v", name, info, err)
@@ -144,7 +144,7 @@ func TestPKIRefuses(t *testing.T) {
 		"unknown flag":      {"init", "--passphrase", "secret"},
 		"argument":          {"init", "--dir", path("y"), "--name", "x", "z"},
 		"neither":           issue(),
-		"both":              issue("--web", "--dept", "minzheng"),
+		"web without key":   issue("--web", "--host", "node.example"),
 		"no keyring":        issue("--dept", "minzheng"),
 		"bad department":    issue("--dept", "Min Zheng", "--keyring", path("k1")),
 		"bad host":          issue("--dept", "minzheng", "--keyring", path("k2"), "--host", "gongan.xinqiao"),
@@ -153,7 +153,6 @@ func TestPKIRefuses(t *testing.T) {
 		"no file":           {"show"},
 		"unknown output":    {"show", "-o", "xml", path("ca/root.pem")},
 		"overlong name":     {"init", "--dir", path("z"), "--name", strings.Repeat("x", 65), "--passphrase-file", path("ca.pass")},
-		"web, bad host":     issue("--web", "--host", "*.example"),
 		"unknown verb":      {"forget"},
 		"days in the ages ": issue("--dept", "minzheng", "--keyring", path("k4"), "--days", "99999"),
 	} {

@@ -184,7 +184,8 @@ func (f *bootstrapper) makeCA() error {
 	}
 	f.n.WebCA = f.webCert
 	return writeAll(map[string]file{f.path("ca", "root.pem"): {cert.EncodePEM(f.root), 0o644},
-		f.path("ca", "web-ca.key"): {f.webKey, 0o600}, f.path("web-ca.pem"): {f.webCert, 0o644}})
+		f.path("ca", "web-ca.key"): {f.webKey, 0o600}, f.path("ca", "web-ca.pem"): {f.webCert, 0o644},
+		f.path("web-ca.pem"): {f.webCert, 0o644}})
 }
 
 type file struct {

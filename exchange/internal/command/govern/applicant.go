@@ -102,15 +102,11 @@ func (f *issuer) add(cmd *cobra.Command) {
 
 // certify issues the applicant's three certificates.
 func (f *issuer) certify(store *ca.Store, a *applicant, now time.Time) error {
-	caCert, errCert := os.ReadFile(filepath.Join(f.ca, pki.WebCAFile))
-	caKey, errKey := os.ReadFile(filepath.Join(f.ca, pki.WebCAKeyFile))
-	err := errors.Join(errCert, errKey)
-	if err == nil {
-		a.webCert, err = cert.CertifyWebKey(caCert, caKey, a.webKey, a.sign.Hosts, now, days(pki.Days))
-	}
+	webCert, err := store.IssueWeb(string(a.Dept), a.webKey, a.sign.Hosts, now)
 	if err != nil {
 		return err
 	}
+	a.webCert = webCert
 	request := func(usage cert.Usage, csr cert.CSR) cert.Request {
 		return cert.Request{Dept: csr.Dept, Usage: usage, Key: csr.Key, Hosts: csr.Hosts, Lifetime: days(pki.Days)}
 	}

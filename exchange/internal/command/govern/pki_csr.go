@@ -19,6 +19,7 @@ import (
 // csrFlags are the flags of `pki csr`.
 type csrFlags struct {
 	dept, keyring, out, passphraseFile string
+	webKey                             string
 	hosts                              []string
 	licensed                           licensedFlags
 }
@@ -26,10 +27,13 @@ type csrFlags struct {
 func newPKICSR() *cobra.Command {
 	var f csrFlags
 	cmd := cli.New(&cobra.Command{
-		Use:   "csr --dept D --keyring FILE --out DIR [--host H]",
+		Use:   "csr --dept D --keyring FILE --out DIR [--host H] [--web-key FILE]",
 		Short: "Create a department's certificate signing requests",
 		Long: `Write sign.csr and enc.csr (PKCS #10) for the department's keys, creating the keyring if needed.
 Send both files to the CA over a tamper-proof channel. The private keys stay in the keyring.
+
+With --web-key, also write web.pub, the public half of the host's HTTPS key. Keep the key itself
+outside the directory that you send.
 
 To reuse keys certified by a licensed CA, import them into the keyring and pass their certificates
 here. Copies are written beside the requests.`,
@@ -42,6 +46,7 @@ here. Copies are written beside the requests.`,
 		"department keyring (created if missing), or unix:PATH for a key agent")
 	cli.RequiredString(cmd, &f.out, "out", "output directory, created if missing; existing files are replaced")
 	flags.StringArrayVar(&f.hosts, "host", nil, "host name or IP address of the node; repeatable")
+	flags.StringVar(&f.webKey, "web-key", "", "the host's HTTPS key, created if missing")
 	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "file with the keyring's passphrase")
 	f.licensed.define(cmd, false)
 	return cmd
@@ -69,12 +74,19 @@ func (f *csrFlags) run(cmd *cobra.Command) error {
 		return err
 	}
 	files = append(files, copies...)
+	webFingerprint, err := f.writeWebPublicKey()
+	if err != nil {
+		return err
+	}
 	if err := fileio.WriteFiles(f.out, files...); err != nil {
 		return err
 	}
 	more := ""
 	for _, h := range f.hosts {
 		more += " --host " + h
+	}
+	if f.webKey != "" {
+		more += " --web"
 	}
 	if len(copies) > 0 {
 		more += " --licensed-ca ROOT.pem --licensed-sign " + pki.LicensedSignFile +
@@ -88,7 +100,27 @@ func (f *csrFlags) run(cmd *cobra.Command) error {
 		pki.SignCSRFile, pki.EncCSRFile, f.out, f.dept, pki.SignCSRFile, pki.EncCSRFile, more)
 	cli.Notef(cmd, "confirm these fingerprints with the CA to detect tampering:\n  signing    %s\n  encryption %s\n",
 		cert.KeyFingerprint(sign.Public()), cert.KeyFingerprint(enc.Public()))
-	return wrote(cmd, filepath.Join(f.out, pki.SignCSRFile), filepath.Join(f.out, pki.EncCSRFile))
+	written := []string{filepath.Join(f.out, pki.SignCSRFile), filepath.Join(f.out, pki.EncCSRFile)}
+	if f.webKey != "" {
+		cli.Notef(cmd, "  HTTPS      %s (send %s with the requests)\n", webFingerprint, pki.RequestWebKey)
+		written = append(written, filepath.Join(f.out, pki.RequestWebKey))
+	}
+	return wrote(cmd, written...)
+}
+
+// writeWebPublicKey writes the public half of --web-key, if that is set.
+func (f *csrFlags) writeWebPublicKey() (fingerprint string, err error) {
+	if f.webKey == "" {
+		return "", nil
+	}
+	public, err := pki.WebPublicKey(f.webKey)
+	if err != nil {
+		return "", err
+	}
+	if err := fileio.WriteFiles(f.out, fileio.PublicFile(pki.RequestWebKey, public)); err != nil {
+		return "", err
+	}
+	return cert.WebKeyFingerprint(public)
 }
 
 // open opens the keyring or asks the agent that holds it, which makes nothing.

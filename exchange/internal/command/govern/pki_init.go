@@ -93,8 +93,14 @@ func (f *initFlags) create(passphrase []byte, now time.Time) (*keyring.Keyring, 
 	}
 	first := keyring.First{At: now, Cost: f.cost}
 	keys, err := keyring.CreateFrom(filepath.Join(f.dir, ca.KeyringFile), passphrase, gm.Emmansun(), first)
-	return keys, []fileio.File{fileio.PublicFile(pki.WebCAFile, webCert), fileio.PrivateFile(pki.WebCAKeyFile, webKey)},
-		err
+	if err != nil {
+		return nil, nil, err
+	}
+	sealed, err := ca.SealWebKey(keys, webKey)
+	if err != nil {
+		return nil, nil, errors.Join(err, os.Remove(filepath.Join(f.dir, ca.KeyringFile)))
+	}
+	return keys, []fileio.File{fileio.PublicFile(ca.WebCAFile, webCert), fileio.PrivateFile(ca.WebCAKeyFile, sealed)}, nil
 }
 
 func (f *initFlags) initRoot(passphrase []byte, now time.Time) error {

@@ -28,12 +28,13 @@ type issueFlags struct {
 	days                             int
 	licensed                         licensedFlags
 	web                              bool
+	webKey                           []byte // set by readWebKey
 	passphraseFile, caPassphraseFile string
 }
 
 func newPKIIssue() *cobra.Command {
 	var f issueFlags
-	cmd := cli.New(&cobra.Command{
+	return cli.New(&cobra.Command{
 		Use:   "issue --ca DIR --out DIR [--dept D (--csr FILE --csr FILE | --csr DIR | --keyring FILE)] [--web --host H]",
 		Short: "Issue department certificates or an HTTPS certificate",
 		Long: `Issue signing and encryption certificates for the two requests from xinqiao pki csr. Approve every
@@ -41,15 +42,15 @@ requested host name with --host. With --licensed-ca, the keys must already be ce
 department by that CA. In a small deployment, --keyring can replace the requests; the keyring is
 created if needed.
 
---web issues a P-256 certificate and key for the node's HTTPS addresses, alone or in addition.`,
+--web issues a P-256 certificate for the node's HTTPS addresses, alone or in addition. It certifies
+web.pub, which xinqiao init and xinqiao pki csr --web-key write. That file must be beside the
+requests or, without --csr, in --out.`,
 		Example: `  xinqiao pki issue --ca issuing --dept minzheng --csr from-minzheng --host 10.1.0.5 --web --out minzheng
   xinqiao pki issue --ca issuing --dept minzheng --csr sign.csr --csr enc.csr --host 10.1.0.5 --out minzheng
   xinqiao pki issue --ca ca --dept minzheng --keyring minzheng/keys.xq --out minzheng --host 10.1.0.5
-  xinqiao pki issue --ca ca --web --host node.minzheng.example --out minzheng`,
+  xinqiao pki issue --ca ca --dept minzheng --web --host node.minzheng.example --out minzheng`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return pki.Advise(f.run(cmd, cli.Now(cmd))) },
 	}, f.define)
-	cmd.Flags().BoolVar(&f.web, "web", false, "issue a P-256 HTTPS certificate, alone or in addition")
-	return cmd
 }
 
 // define declares the flags that issuing and renewing have in common.
@@ -62,6 +63,7 @@ func (f *issueFlags) define(cmd *cobra.Command) {
 		"directory with both requests, or each request file in turn (signing first)")
 	flags.StringVar(&f.keyring, "keyring", "", "the department's keyring, instead of requests")
 	flags.StringArrayVar(&f.hosts, "host", nil, "host name or IP address of the node; repeatable")
+	flags.BoolVar(&f.web, "web", false, "issue a P-256 HTTPS certificate for the public key in web.pub")
 	f.licensed.define(cmd, true)
 	flags.IntVar(&f.days, "days", pki.Days, "days until the certificates expire")
 	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "file with the passphrase of the department's keyring")
@@ -74,14 +76,8 @@ func (f *issueFlags) run(cmd *cobra.Command, now time.Time) error {
 	if f.web && len(f.hosts) == 0 {
 		return cli.Usagef(cmd, "--web requires at least one --host")
 	}
-	if f.web && f.dept == "" && f.keyring == "" && len(f.csr) == 0 {
-		if err := f.checkDays(cmd); err != nil {
-			return err
-		}
-		if err := f.issueWeb(cmd, now); err != nil {
-			return err
-		}
-		return wrote(cmd, filepath.Join(f.out, pki.WebFile))
+	if f.web && f.keyring == "" && len(f.csr) == 0 {
+		return f.issueWebOnly(cmd, now)
 	}
 	if err := f.check(cmd); err != nil {
 		return err
@@ -96,14 +92,24 @@ func (f *issueFlags) run(cmd *cobra.Command, now time.Time) error {
 	}
 	cli.Notef(cmd, "issued %s and %s in %s for %s; older certificates stay valid until the ledger withdraws them\n",
 		pki.SignFile, pki.EncFile, f.out, f.dept)
+	return wrote(cmd, f.written()...)
+}
+
+// written lists the certificates that issue writes.
+func (f *issueFlags) written() []string {
 	files := []string{filepath.Join(f.out, pki.SignFile), filepath.Join(f.out, pki.EncFile)}
 	if f.web {
-		if err := f.issueWeb(cmd, now); err != nil {
-			return err
-		}
 		files = append(files, filepath.Join(f.out, pki.WebFile))
 	}
-	return wrote(cmd, files...)
+	return files
+}
+
+func (f *issueFlags) checkDept(cmd *cobra.Command) error {
+	if !exchange.Dept(f.dept).Valid() {
+		return cli.Usagef(cmd,
+			"--dept %q is not a department ID: want 2 to 32 of a-z, 0-9 and -, starting with a letter", f.dept)
+	}
+	return nil
 }
 
 func (f *issueFlags) checkDays(cmd *cobra.Command) error {
@@ -127,36 +133,16 @@ func (f *issueFlags) check(cmd *cobra.Command) error {
 	case len(f.csr) != 0 && len(f.csr) != 2:
 		return cli.Usagef(cmd, "give --csr once for a directory, or twice for the signing and encryption requests")
 	}
-	if !exchange.Dept(f.dept).Valid() {
-		return cli.Usagef(cmd,
-			"--dept %q is not a department ID: want 2 to 32 of a-z, 0-9 and -, starting with a letter", f.dept)
+	if err := f.checkDept(cmd); err != nil {
+		return err
 	}
 	if err := f.licensed.check(cmd, true); err != nil {
 		return err
 	}
-	return f.checkDays(cmd)
-}
-
-func (f *issueFlags) issueWeb(cmd *cobra.Command, now time.Time) error {
-	caCert, err := os.ReadFile(filepath.Join(f.ca, pki.WebCAFile))
-	if err != nil {
+	if err := f.checkDays(cmd); err != nil {
 		return err
 	}
-	caKey, err := os.ReadFile(filepath.Join(f.ca, pki.WebCAKeyFile))
-	if err != nil {
-		return err
-	}
-	webCert, webKey, err := cert.IssueWeb(caCert, caKey, f.hosts, now, days(f.days))
-	if err != nil {
-		return err
-	}
-	if err := fileio.WriteFiles(f.out, fileio.PrivateFile(pki.WebKeyFile, webKey),
-		fileio.PublicFile(pki.WebFile, webCert)); err != nil {
-		return err
-	}
-	cli.Notef(cmd, "issued %s; clients must trust %s\n", filepath.Join(f.out, pki.WebFile),
-		filepath.Join(f.ca, pki.WebCAFile))
-	return nil
+	return f.readWebKey(cmd)
 }
 
 // open opens the CA, and then the department's keyring if it is at hand: a CA that
@@ -182,7 +168,7 @@ func (f *issueFlags) open(cmd *cobra.Command, now time.Time) (*ca.Store, *keyrin
 	return o, keys, nil
 }
 
-// issue checks the requests, then issues and writes a department's two certificates.
+// issue checks the requests, then issues and writes a department's certificates.
 func (f *issueFlags) issue(cmd *cobra.Command, o *ca.Store, keys *keyring.Keyring, now time.Time) error {
 	g, err := f.requests(cmd, keys)
 	if err == nil {
@@ -191,7 +177,10 @@ func (f *issueFlags) issue(cmd *cobra.Command, o *ca.Store, keys *keyring.Keyrin
 	if err != nil {
 		return err
 	}
-	return writeCertificates(o, g, f.out, now)
+	if err := writeCertificates(o, g, f.out, now); err != nil {
+		return err
+	}
+	return f.issueWeb(cmd, o, now)
 }
 
 func (f *issueFlags) requests(cmd *cobra.Command, keys *keyring.Keyring) (ca.PairRequest, error) {
@@ -300,11 +289,14 @@ func (f *issueFlags) renew(cmd *cobra.Command, early bool, now time.Time) error 
 	if len(f.hosts) == 0 {
 		f.hosts = current[0].Hosts
 	}
+	if f.web && len(f.hosts) == 0 {
+		return cli.Usagef(cmd, "--web requires at least one --host")
+	}
 	if err := f.issue(cmd, o, keys, now); err != nil {
 		return err
 	}
 	f.printOverlap(cmd, current)
-	return wrote(cmd, filepath.Join(f.out, pki.SignFile), filepath.Join(f.out, pki.EncFile))
+	return wrote(cmd, f.written()...)
 }
 
 // printOverlap says how long the old certificates hold and what has to happen by then.

@@ -1,11 +1,14 @@
 package govern
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -67,11 +70,14 @@ func listRegister(cmd *cobra.Command, dir string, now time.Time) error {
 }
 
 func listTable(cmd *cobra.Command, w io.Writer, rows []listed) {
-	cli.Header(cmd, w, "SERIAL\tDEPARTMENT\tUSAGE\tUNTIL\tSTATUS\tDAYS LEFT")
+	cli.Header(cmd, w, "SERIAL\tDEPARTMENT\tUSAGE\tUNTIL\tSTATUS\tDAYS LEFT\tHOSTS")
 	for _, r := range rows {
 		usage, left, status := r.Usage, "-", r.Status
-		if r.Kind == cert.KindIssuingCA {
+		switch r.Kind {
+		case cert.KindIssuingCA:
 			usage = string(r.Kind)
+		case cert.KindWeb:
+			usage = "https"
 		}
 		if r.DaysLeft != nil {
 			left = fmt.Sprint(*r.DaysLeft)
@@ -79,7 +85,8 @@ func listTable(cmd *cobra.Command, w io.Writer, rows []listed) {
 		if r.Reason != "" {
 			status += " (" + string(r.Reason) + ")"
 		}
-		cli.Row(w, r.Serial, r.Name, usage, cli.LocalTime(r.Until), status, left)
+		cli.Row(w, r.Serial, cli.Dash(r.Name), usage, cli.LocalTime(r.Until), status, left,
+			cli.Dash(strings.Join(r.Hosts, ",")))
 	}
 }
 
@@ -109,6 +116,7 @@ func listHints(cmd *cobra.Command, w io.Writer, dir string, reg *cert.Register, 
 		}
 		told[r.Name] = true
 	}
+	listWebHints(cmd, w, rows)
 	b, err := fileio.ReadSmall(filepath.Join(dir, ca.CRLFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -128,4 +136,30 @@ func listHints(cmd *cobra.Command, w io.Writer, dir string, reg *cert.Register, 
 		}
 	}
 	return err
+}
+
+// listWebHints names the HTTPS certificates that are due and that no later one replaces.
+func listWebHints(cmd *cobra.Command, w io.Writer, rows []listed) {
+	for i, r := range rows {
+		if r.Kind != cert.KindWeb || r.Status != "expiring" && r.Status != "expired" {
+			continue
+		}
+		if slices.ContainsFunc(rows[i+1:], r.replacedBy) {
+			continue
+		}
+		cli.Printf(cmd, w, "the HTTPS certificate of %s is valid until %s: its host runs xinqiao renew --request, "+
+			"or xinqiao pki csr --web-key FILE\n", cmp.Or(r.Name, r.Hosts[0]), cli.LocalTime(r.Until))
+	}
+}
+
+// replacedBy reports whether later is an HTTPS certificate for the same department. If either has no department, it
+// must have all of r's host names.
+func (r listed) replacedBy(later listed) bool {
+	if later.Kind != cert.KindWeb {
+		return false
+	}
+	if r.Name != "" && later.Name != "" {
+		return r.Name == later.Name
+	}
+	return !slices.ContainsFunc(r.Hosts, func(host string) bool { return !slices.Contains(later.Hosts, host) })
 }

@@ -181,7 +181,8 @@ func nextStep(cmd *cobra.Command, r shown) string {
 			"xinqiao pki issue --ca DIR --dept %s --csr SIGN.csr --csr ENC.csr --out DIR, "+
 				"then xinqiao renew --config FILE on the node", r.Name)
 	case cert.KindWeb:
-		return "xinqiao pki issue --web --ca DIR --out DIR --host " + strings.Join(r.Hosts, " --host ")
+		return cli.Sprintf(cmd, "xinqiao renew --request on the node; or xinqiao pki csr --web-key FILE there, "+
+			"then xinqiao pki issue --web --ca DIR --out DIR --host %s", strings.Join(r.Hosts, " --host "))
 	case cert.KindIssuingCA:
 		return cli.Sprintf(cmd,
 			"create a new CA with xinqiao pki init --under ROOT, and use it to renew the old CA's certificates")

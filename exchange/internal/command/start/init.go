@@ -318,7 +318,7 @@ func (f *nodeInit) texts() error {
 // awaited lists what only others can make, and reports whether some of it is missing.
 func (f *nodeInit) awaited() (missing bool) {
 	for _, c := range [][2]string{{pki.SignFile, "the CA"}, {pki.EncFile, "the CA"}, {pki.WebFile, "the CA"},
-		{pki.WebKeyFile, "the CA"}, {pki.GenesisFile, "the authority"},
+		{pki.GenesisFile, "the authority"},
 		{pki.AdminsFile, "xinqiao admin key"}} {
 		path, from := filepath.Join(f.dir, c[0]), c[1]
 		if _, err := os.Stat(path); err == nil {

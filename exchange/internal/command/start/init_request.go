@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"xinqiao/crypto/cert"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/pki"
@@ -40,8 +39,11 @@ func (f *nodeInit) writeRequest() (*joinRequest, error) {
 	if _, err := os.Stat(filepath.Join(f.dir, pki.GenesisFile)); err == nil {
 		return nil, nil
 	}
+	if err := f.writeWebPublicKey(); err != nil {
+		return nil, err
+	}
 	request := joinfile.File{Format: joinfile.Request, Documents: map[string]string{}}
-	for _, name := range []string{pki.AdminsFile, pki.AdmissionFile, pki.SignCSRFile, pki.EncCSRFile} {
+	for _, name := range []string{pki.AdminsFile, pki.AdmissionFile, pki.SignCSRFile, pki.EncCSRFile, pki.RequestWebKey} {
 		b, err := fileio.ReadSmall(filepath.Join(f.dir, name))
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil, nil
@@ -50,12 +52,8 @@ func (f *nodeInit) writeRequest() (*joinRequest, error) {
 		}
 		request.Documents[name] = string(b)
 	}
-	public, err := f.webPublicKey()
-	if err != nil {
-		return nil, err
-	}
-	request.Documents[pki.RequestWebKey] = string(public)
 	written := &joinRequest{File: filepath.Join(f.dir, f.dept+".request")}
+	var err error
 	if written.SM3, err = request.Fingerprint(); err != nil {
 		return nil, err
 	}
@@ -63,18 +61,19 @@ func (f *nodeInit) writeRequest() (*joinRequest, error) {
 	return written, pki.WriteJoinFile(written.File, request)
 }
 
-// webPublicKey creates the HTTPS key if it is missing, so that no private key travels in the reply.
-func (f *nodeInit) webPublicKey() ([]byte, error) {
-	key, err := fileio.ReadSmall(filepath.Join(f.dir, pki.WebKeyFile))
-	if errors.Is(err, fs.ErrNotExist) {
-		if key, err = cert.NewWebKey(); err == nil {
-			err = fileio.WriteFiles(f.dir, fileio.PrivateFile(pki.WebKeyFile, key))
-		}
+// writeWebPublicKey creates the HTTPS key if it is missing, so that only its public half goes to the CA.
+func (f *nodeInit) writeWebPublicKey() error {
+	path := filepath.Join(f.dir, pki.WebKeyFile)
+	state := "kept"
+	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
+		state = "made"
 	}
+	public, err := pki.WebPublicKey(path)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return cert.WebPublicKey(key)
+	f.add(path, state, "")
+	return fileio.WriteFiles(f.dir, fileio.PublicFile(pki.RequestWebKey, public))
 }
 
 func (f *nodeInit) printRequestSteps(cmd *cobra.Command, r *joinRequest) {

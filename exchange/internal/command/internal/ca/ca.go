@@ -24,12 +24,15 @@ const (
 	RootFile     = "root.pem"
 	IssuingFile  = "issuing.pem"
 	CRLFile      = "crl.pem"
+	WebCAFile    = "web-ca.pem"
+	WebCAKeyFile = "web-ca.key"
 	registryFile = "issued"
 )
 
 // Store is a CA's directory, opened for issuing: a root's, or an issuing CA's.
 type Store struct {
-	dir string
+	dir  string
+	keys *keyring.Keyring
 	*cert.CA
 	Registry *Registry
 }
@@ -44,7 +47,7 @@ func Open(dir string, passphrase []byte, tell io.Writer, now time.Time) (*Store,
 	if err != nil {
 		return nil, fmt.Errorf("open the CA keyring: %w", err)
 	}
-	s := &Store{dir: dir}
+	s := &Store{dir: dir, keys: keys}
 	switch issuing, err := readChain(filepath.Join(dir, IssuingFile)); {
 	case err == nil:
 		if s.CA, err = cert.OpenIssuingCA(root, issuing, keys.TLSSigner()); err != nil {
@@ -58,7 +61,13 @@ func Open(dir string, passphrase []byte, tell io.Writer, now time.Time) (*Store,
 		return nil, err
 	}
 	s.Registry, err = OpenRegistry(dir, tell, now)
-	return s, err
+	if err != nil {
+		return nil, err
+	}
+	if err := s.sealPlainWebKey(tell); err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	return s, nil
 }
 
 // Close releases the registry's lock.
@@ -70,12 +79,14 @@ type PairRequest struct {
 	Licensed  map[cert.Usage]*cert.Licensed
 }
 
-// Errors of IssuePair and Revoke.
+// Errors of IssuePair, IssueWeb and Revoke.
 var (
 	ErrKeyTaken       = errors.New("the key is already certified")
 	ErrKeyCompromised = errors.New("the key was revoked as compromised")
 	ErrUnknownSerial  = errors.New("this CA has issued no certificate")
 	ErrAlreadyRevoked = errors.New("the certificate is already revoked")
+	ErrWebKey         = errors.New("the web CA's key is damaged, or belongs to another CA")
+	ErrRevokeWeb      = errors.New("an HTTPS certificate cannot be revoked, because the web CA has no revocation list")
 	ErrWriteCRL       = errors.New("write the CRL")
 )
 
@@ -118,6 +129,8 @@ func (s *Store) Revoke(serials []string, reason cert.Reason, now, next time.Time
 		switch {
 		case !ok:
 			return nil, fmt.Errorf("%w %s", ErrUnknownSerial, serial)
+		case e.Kind == cert.KindWeb:
+			return nil, fmt.Errorf("revoke %s: %w", serial, ErrRevokeWeb)
 		case e.Revoked != nil || slices.Contains(serials[:i], serial):
 			return nil, fmt.Errorf("revoke %s: %w", serial, ErrAlreadyRevoked)
 		}

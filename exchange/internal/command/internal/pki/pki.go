@@ -3,6 +3,7 @@ package pki
 
 import (
 	"errors"
+	"io/fs"
 	"path/filepath"
 	"time"
 
@@ -19,16 +20,15 @@ import (
 
 // Files of a CA's directory and of a department's.
 const (
-	WebCAFile    = "web-ca.pem"
-	WebCAKeyFile = "web-ca.key"
-	SignFile     = "sign.pem"
-	EncFile      = "enc.pem"
-	SignCSRFile  = "sign.csr"
-	EncCSRFile   = "enc.csr"
-	WebFile      = "web.pem"
-	WebKeyFile   = "web.key"
+	WebCAFile   = ca.WebCAFile
+	SignFile    = "sign.pem"
+	EncFile     = "enc.pem"
+	SignCSRFile = "sign.csr"
+	EncCSRFile  = "enc.csr"
+	WebFile     = "web.pem"
+	WebKeyFile  = "web.key"
 
-	Days    = 730
+	Days    = ca.Days
 	NearEnd = 60 * 24 * time.Hour // when `pki show` and `pki list` begin to urge
 )
 
@@ -65,7 +65,7 @@ const (
 	TrialTokenFile = "trial.token"
 )
 
-// RequestWebKey names the public key of the node's HTTPS certificate in a join request.
+// RequestWebKey names the public key of the node's HTTPS certificate, in a join request and as a file.
 const RequestWebKey = "web.pub"
 
 // WriteJoinFile writes a join request or reply.
@@ -91,6 +91,10 @@ func caError(err error) error {
 		cli.On(ca.ErrKeyCompromised, cli.ExitDenied, "ask the department to generate a new key and new requests"),
 		cli.On(ca.ErrUnknownSerial, cli.ExitFailed, "see xinqiao pki list --ca DIR"),
 		cli.On(ca.ErrAlreadyRevoked, cli.ExitFailed, "to write a new CRL, run xinqiao pki revoke --refresh"),
+		cli.On(ca.ErrWebKey, cli.ExitFailed, "restore web-ca.key from the backup of this CA's directory"),
+		cli.On(ca.ErrRevokeWeb, cli.ExitDenied,
+			"replace the host's HTTPS key; if the old key was stolen, also give its clients a new web CA "+
+				"(xinqiao manual operate/keys)"),
 		cli.On(ca.ErrWriteCRL, cli.ExitFailed,
 			"the revocations are recorded; write the CRL with xinqiao pki revoke --refresh"))
 }
@@ -110,6 +114,26 @@ func NewRequests(dept string, hosts []string, sign *keyring.SignKey, enc *keyrin
 	}
 	return []fileio.File{fileio.PublicFile(SignCSRFile, cert.EncodeCSR(signCSR)),
 		fileio.PublicFile(EncCSRFile, cert.EncodeCSR(encCSR))}, nil
+}
+
+// WebPublicKey returns the public half of the HTTPS key at path. A key that is missing is created there, on the host
+// that uses it.
+func WebPublicKey(path string) ([]byte, error) {
+	key, err := fileio.ReadSmall(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		key, err = cert.NewWebKey()
+		if err == nil {
+			err = fileio.WriteFiles(filepath.Dir(path), fileio.PrivateFile(filepath.Base(path), key))
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	public, err := cert.WebPublicKey(key)
+	if err != nil {
+		return nil, exchange.Errorf("%s: %w", path, err)
+	}
+	return public, nil
 }
 
 // ReadCSR reads one signing request.
