@@ -53,6 +53,7 @@ const (
 	CodeArchived      Code = "XQ-LEDGER-ARCHIVED"     // the entries lie in an archive that the node cannot read
 	CodeErased        Code = "XQ-LEDGER-ERASED"       // the detail of the exchange was erased, and its answer with it
 	CodeNotStamped    Code = "XQ-LEDGER-NOT-STAMPED"  // no time-stamp covers the entry yet
+	CodeOutdated      Code = "XQ-LEDGER-OUTDATED"     // another change of the sharing authority was recorded first
 	CodeNoStamps      Code = "XQ-LEDGER-NO-STAMPS"    // none covers it, and the node has no time-stamping authority
 	CodePeerDown      Code = "XQ-PEER-UNREACHABLE"    //
 	CodePeerFault     Code = "XQ-PEER-FAULT"          // the other department's node responded that it has failed

@@ -58,6 +58,7 @@ tags:
   - {name: matches, description: '数据比对 / Matches of a roll against a register'}
   - {name: licences, description: '电子证照 / Electronic licences'}
   - {name: oversight, description: '预警与核查 / Misuse flags and review cases'}
+  - {name: bureau, description: '数据主管部门 / The data bureau'}
   - {name: contract, description: '接口契约 / API contract'}
 # The operations with examples, in an order in which they can be sent to xinqiao sandbox. A later example uses the ids
 # in the responses of earlier ones. Set notAfter to a time within the next 30 days, as /docs does. Long lists and texts
@@ -2756,6 +2757,90 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Review'}
         default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/bureau/overview:
+    get:
+      tags: [bureau]
+      operationId: bureauOverview
+      summary: 收集各成员的报告 / Collect the members' reports
+      description: >-
+        Scope `bureau`. Used by `xinqiao overview`, which verifies the signed reports. Scripts should read that
+        command's JSON, because this route's format may change. The four routes of this scope also work in upgrade mode.
+      x-description-zh:
+        "需要权限 `bureau`，供 `xinqiao overview` 使用，由该命令验证各成员签名的报告。本接口的格式可能变化，脚本请读取\
+        该命令输出的 JSON。此权限的四个接口在升级模式下同样可用。"
+      parameters:
+        - name: challenge
+          in: query
+          required: true
+          description: A random text that each member signs with its report, so that an old report cannot be replayed.
+          schema: {type: string}
+      responses:
+        '200':
+          description: The members' reports, and what the ledger says about them.
+          content:
+            application/json:
+              schema: {type: object}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/bureau/inbox:
+    get:
+      tags: [bureau]
+      operationId: bureauInbox
+      summary: 获取待办文件 / Fetch the sharing authority's inbox
+      description: Scope `bureau`. Used by `xinqiao authority fetch`. The inbox names no data subject and no access.
+      x-description-zh: "需要权限 `bureau`，供 `xinqiao authority fetch` 使用。待办文件不含任何数据主体和访问记录。"
+      responses:
+        '200':
+          description: The governance snapshot, and the members' renewal requests.
+          content:
+            application/json:
+              schema: {type: object}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/bureau/changes:
+    post:
+      tags: [bureau]
+      operationId: bureauChange
+      summary: 提交已签署的变更 / Submit a signed change
+      description: >-
+        Scope `bureau`. Used by `xinqiao authority submit`. The ledger takes only what the sharing authority has signed.
+        Repeating the call is harmless. If another change came first, it returns 409 (`XQ-LEDGER-OUTDATED`).
+      x-description-zh:
+        "需要权限 `bureau`，供 `xinqiao authority submit` 使用。台账只接受共享主管部门签署的变更，重复调用没有影响。已有\
+        其他变更先行记入时，返回 409（`XQ-LEDGER-OUTDATED`）。"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/BureauFile'}
+      responses:
+        '200':
+          description: The result of each entry.
+          content:
+            application/json:
+              schema: {type: array, items: {type: object}}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/bureau/replies:
+    post:
+      tags: [bureau]
+      operationId: bureauReply
+      summary: 送达续期答复 / Deliver the reply to a renewal request
+      description: >-
+        Scope `bureau`. Used by `xinqiao authority submit`. The node passes the reply to the department that asked,
+        whose node checks and installs the certificates. Repeating the call is harmless.
+      x-description-zh:
+        "需要权限 `bureau`，供 `xinqiao authority submit` 使用。本节点把答复转交给申请部门，由该部门的节点核验并安装证\
+        书。重复调用没有影响。"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/BureauFile'}
+      responses:
+        '200':
+          description: Whether the certificates are installed.
+          content:
+            application/json:
+              schema: {type: object}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/openapi.yaml:
     get:
       tags: [contract]
@@ -3022,6 +3107,12 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/LedgerPage'}
   schemas:
+    BureauFile:
+      type: object
+      required: [file]
+      additionalProperties: false
+      properties:
+        file: {type: string, format: byte, description: One document from the sharing authority's outbox.}
     ID: {type: string, pattern: '^[0-9a-f]{32}$'}
     Hash: {type: string, pattern: '^[0-9a-f]{64}$', description: 'An SM3 hash.'}
     Count: {type: integer, minimum: 0, maximum: 9007199254740991}

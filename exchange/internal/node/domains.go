@@ -49,7 +49,7 @@ func (n *Node) openDomains() (err error) {
 	d.renewals = assemble.NewRenewals(base)
 	d.parts = []assemble.Part{assemble.NewLedger(base), assemble.NewExchange(base), d.oversight.Part, d.core.Part,
 		d.supply.Part, privacy.Part, items, d.casework.Part, d.citizen.Part, assemble.NewReadable(base),
-		d.stamps.Part, d.overview.Part, d.renewals.Part}
+		d.stamps.Part, d.overview.Part, d.renewals.Part, assemble.NewBureau(base, d.casework, d.renewals)}
 	owners := &n.services.Member.Lifecycle
 	for _, part := range d.parts {
 		owners.Add(part.Owners...)

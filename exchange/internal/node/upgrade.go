@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/node/assemble"
 	"xinqiao/exchange/internal/node/cluster"
 	"xinqiao/exchange/internal/node/host"
@@ -58,4 +59,18 @@ func closedForUpgrade(h *host.Host, pages http.Handler) http.Handler {
 				http.StatusServiceUnavailable)
 		}
 	})
+}
+
+// apiRefusal returns why the API refuses a route of a scope now. The data bureau's routes also work in upgrade mode,
+// because the features are enabled through them.
+func apiRefusal(n *Node) func(server.Scope) *exchange.Error {
+	return func(scope server.Scope) *exchange.Error {
+		if scope != server.ScopeBureau || !n.host.Upgrade.Active() {
+			return n.blocked()
+		}
+		if err := n.pair.unavailable(); err != nil {
+			return err
+		}
+		return n.restored.blocked.Load() // a restored node may still have credentials that were revoked
+	}
 }

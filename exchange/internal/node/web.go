@@ -54,7 +54,7 @@ func (n *Node) configureFrontends() error {
 	n.front = assemble.Frontends{Admin: n.adminServer(), Routes: http.NewServeMux(),
 		API: n.service.WithBackends(server.Config{Host: h.ReachedAs, Explain: n.explain, Population: h.Config.Population,
 			Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log, CursorKey: cursorKey, Observe: n.metrics.ObserveRequest,
-			Unavailable: n.blocked, Remark: n.restored.remark, DepartmentName: n.departmentName,
+			Unavailable: apiRefusal(n), Remark: n.restored.remark, DepartmentName: n.departmentName,
 			AcceptedBases: n.services.Member.AcceptedBases, StorageErr: h.Store.Err}),
 		Console: console.Config{Self: h.Config.Department, Population: h.Config.Population,
 			Ledger: n.query.Console(), Audit: auditor, State: state, Login: n.codes,

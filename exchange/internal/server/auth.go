@@ -184,5 +184,8 @@ func (sys System) admits(channel string) error {
 
 // permits reports whether the system has the scope.
 func (sys System) permits(scope Scope) bool {
-	return scope == anyScope || slices.Contains(sys.Scopes, scope)
+	if scope == anyScope {
+		return !slices.Contains(sys.Scopes, ScopeBureau)
+	}
+	return slices.Contains(sys.Scopes, scope)
 }

@@ -212,8 +212,9 @@ type Config struct {
 	CallDuties CallDuties
 	// Timestamps is optional in the same way.
 	Timestamps Timestamps
-	// Overview is optional in the same way.
+	// Overview and Bureau are optional in the same way.
 	Overview Overview
+	Bureau   Bureau
 	// Read, if set, runs each handler that answers from this node's replica, or refuses while the replica is behind.
 	Read func(ctx context.Context, handler func() error) error
 	// Unit takes the place of Exchanges, Authorities, Ledger and Notices for the systems of a
@@ -234,8 +235,8 @@ type Config struct {
 	Log     *slog.Logger
 	// CursorKey is the secret that signs cursors (HMAC-SM3). They hold for as long as it stays the same.
 	CursorKey gm.Digest
-	// Unavailable, when not nil, returns why no system may be authenticated now, or nil.
-	Unavailable func() *exchange.Error
+	// Unavailable, when not nil, returns why no system may be authenticated for a route of that scope now, or nil.
+	Unavailable func(Scope) *exchange.Error
 	// StorageErr, when not nil, returns why the node's database fails every call, or nil while it works.
 	StorageErr func() error
 	// Remark, when not nil, returns text in a language to append to the detail of problems with a code.

@@ -60,6 +60,8 @@ func read(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	limit := int64(maxBody)
 	if r.Pattern == pieces {
 		limit = exchange.PieceSize
+	} else if r.Pattern == bureauChanges {
+		limit = maxChangeBody
 	} else if carriesRoll(r) {
 		limit = maxRollBody
 		awaitRoll(w)

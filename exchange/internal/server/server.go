@@ -76,7 +76,7 @@ const pieces = "/api/v1/files/{id}/pieces/{number}"
 func routes() []route {
 	domains := slices.Concat(matterRoutes(), caseRoutes(), depositRoutes(), eventRoutes(), recallRoutes(),
 		oversightRoutes(), matchRoutes(), courtOrderRoutes(), blockRoutes(), endpointRoutes(), certificateRoutes(),
-		timestampRoutes())
+		timestampRoutes(), bureauRoutes())
 	return slices.Concat(domains, []route{
 		{"POST", "/api/v1/exchanges", ScopeExchange, false, (*server).ask},
 		{"GET", "/api/v1/exchanges/{id}", ScopeExchange, false, (*server).answered},
@@ -320,7 +320,7 @@ func (s *server) dispatch(
 		return
 	}
 	if rt.scope != "" && s.cfg.Unavailable != nil {
-		if err := s.cfg.Unavailable(); err != nil {
+		if err := s.cfg.Unavailable(rt.scope); err != nil {
 			s.problem(w, r, err)
 			return
 		}
@@ -376,6 +376,9 @@ func (s *server) enter(w http.ResponseWriter, r *http.Request, rt route, known *
 		s.cfg.Limits.Note(sys.Name, fair.SystemRate)
 		return System{}, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRate,
 			Msg: "the system has exceeded its rate limit"}
+	case rt.scope == anyScope && !sys.permits(anyScope):
+		return System{}, &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope,
+			Msg: "the scope bureau permits only the routes under /api/v1/bureau"}
 	case !sys.permits(rt.scope):
 		return System{}, &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope,
 			Msg: "the system does not have the scope " + string(rt.scope)}

@@ -98,6 +98,10 @@ func (c Config) checkSystem(sys System) error {
 				return fmt.Errorf("the scope %q is not available to a unit's system: remove the scope or the unit",
 					scope)
 			}
+		case ScopeBureau:
+			if len(sys.Scopes) > 1 || sys.Unit != "" {
+				return errors.New(`a system with the scope "bureau" can have no other scope, and no unit`)
+			}
 		default:
 			return fmt.Errorf("unknown scope %q", scope)
 		}

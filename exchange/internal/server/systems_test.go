@@ -115,7 +115,7 @@ func TestSystemRemovedWhileRequestWaits(t *testing.T) {
 	t.Parallel()
 	var r *rig
 	r = newRig(t, func(c *server.Config) {
-		c.Unavailable = func() *exchange.Error {
+		c.Unavailable = func(server.Scope) *exchange.Error {
 			if err := r.handler.Admit(r.handler.Systems()[1:]); err != nil {
 				t.Error(err)
 			}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
@@ -77,7 +78,7 @@ func (f *admitFlags) run(cmd *cobra.Command, request string, now time.Time) erro
 	if err != nil {
 		return err
 	}
-	next, err := s.WithAdmission(a.Admission, order)
+	next, err := s.After(gm.Emmansun(), order)
 	if err != nil {
 		return err
 	}

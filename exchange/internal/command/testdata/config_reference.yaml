@@ -516,10 +516,11 @@ sections:
         default: *none
         en: "Any of `exchange`, `consent`, `portal`, `duty`, `emergency`, `catalogue`, `ledger`, `notice`, \
           `disposal`, `licence`, `correction`, `change`, `block`. A unit cannot have `emergency`, `disposal`, \
-          `licence`, `correction`, `change` or `block`."
+          `licence`, `correction`, `change` or `block`. The scope `bureau` is for the data bureau, and cannot be \
+          combined with another scope or with a unit."
         zh: "权限范围，可选 `exchange`、`consent`、`portal`、`duty`、`emergency`、`catalogue`、`ledger`、`notice`、\
           `disposal`、`licence`、`correction`、`change`、`block`。下属单位不得使用 `emergency`、`disposal`、`licence`、\
-          `correction`、`change` 和 `block`。"
+          `correction`、`change` 和 `block`。`bureau` 供数据主管部门使用，不能与其他权限并用，也不能用于下属单位。"
       - key: systems[].expires
         default: *required
         en: Expiry of the system's access, RFC 3339.

@@ -3,12 +3,10 @@ package governance
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 	"unicode"
 
-	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/strictyaml"
@@ -36,16 +34,4 @@ func ReadApplicant(origin string, admission, administrators []byte, now time.Tim
 	}
 	return Admission{Dept: m.Department, Member: ledger.Member{Name: m.Name, NameEN: m.NameEN, USCC: m.USCC,
 		Raft: m.Raft, Peer: m.Peer, Administrators: list}}, nil
-}
-
-// WithAdmission returns the snapshot with the department that order admits, and the proof of its admission.
-func (s Snapshot) WithAdmission(a Admission, order []byte) (Snapshot, error) {
-	var frame ledger.Frame
-	if err := canon.Unmarshal(order, &frame); err != nil {
-		return s, fmt.Errorf("%w: %w", ErrOrder, err)
-	}
-	s.Signed = slices.Concat(s.Signed, frame.Signed(gm.Emmansun()))
-	s.Members = append(slices.Clone(s.Members),
-		SnapshotMember{Department: a.Dept, Member: a.Member, Active: true, CertActive: true, Vote: Absent})
-	return s, nil
 }

@@ -64,6 +64,9 @@ type Snapshot struct {
 	Successions ledger.Successions `json:"successions,omitempty"`
 	// Estates are there only for whoever signs or follows a succession.
 	Estates map[exchange.Dept]Estate `json:"estates,omitempty"`
+
+	ahead   [][]byte            // orders that are signed and not yet recorded: see After
+	changed []ledger.FactChange // by those orders
 }
 
 // SnapshotMember is one department as the ledger has it.
@@ -233,6 +236,9 @@ func (s Snapshot) NewBaseline(text []byte) (ledger.FactChange, error) {
 	return ledger.FactChange{Type: ledger.FactBaseline, Key: string(exchange.Authority), Action: ledger.Set, Replaces: s.Baseline, Content: content}, err
 }
 
+// ErrChangedTwice reports a second change of the same fact in one outbox.
+var ErrChangedTwice = errors.New("the outbox already changes this")
+
 // Order signs the authority's next frame: all of changes or, when another frame of
 // the authority comes first, none. The parts of a large baseline follow the frame: see SplitOrder.
 func (s Snapshot) Order(e gm.Engine, key ledger.Signer, now time.Time, changes ...ledger.FactChange) ([]byte, error) {
@@ -246,6 +252,9 @@ func (s Snapshot) Order(e gm.Engine, key ledger.Signer, now time.Time, changes .
 	}
 	var entries, attached [][]byte
 	for _, change := range changes {
+		if s.Changes(change.Type, change.Key) {
+			return nil, fmt.Errorf("%w: %s %s", ErrChangedTwice, change.Type, change.Key)
+		}
 		change, own := splitBaseline(e, change)
 		attached = append(attached, own...)
 		id := ledger.NewID()
@@ -276,14 +285,9 @@ var ErrOrder = errors.New("not a change signed by the sharing authority")
 
 // OrderEntries returns an order's entries, or ErrOrder. It does not verify the signature.
 func OrderEntries(order []byte) ([]ledger.Entry, error) {
-	frame, _, err := SplitOrder(order)
+	f, body, err := decodeOrder(order)
 	if err != nil {
 		return nil, err
-	}
-	var f ledger.Frame
-	var body ledger.FrameBody
-	if err := errors.Join(canon.Unmarshal(frame, &f), canon.Unmarshal(f.Body, &body)); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrOrder, err)
 	}
 	var entries []ledger.Entry
 	for _, raw := range f.Entries {

@@ -83,11 +83,7 @@ func (s Snapshot) AfterRenewal(e gm.Engine, order []byte) (Snapshot, error) {
 	if err := canon.Unmarshal(order, &frame); err != nil {
 		return s, fmt.Errorf("%w: %w", ErrOrder, err)
 	}
-	s.Signed = slices.Concat(frame.Signed(e), s.Signed)
-	certs, _ := authorityCerts(s.Signed)
-	s.Seq++
-	s.Last, s.Cert = fmt.Sprintf("%x", ledger.FrameHash(e, frame.Body, frame.Sig)), fmt.Sprintf("%x", e.Sum(certs.Sign))
-	return s, nil
+	return s.afterFrame(e, frame), nil
 }
 
 // RecoveryAfterRenewal joins two orders into a recovery file. See ledger.RecoveryFrames.

@@ -29,6 +29,7 @@ const (
 	Restricted      Cause = "restricted" // the restriction
 	NoRolls         Cause = "no-rolls"
 	NoStaff         Cause = "no-staff"
+	Withdrawn       Cause = "withdrawn"   // the department
 	Unprotected     Cause = "unprotected" // the field that a restriction names and the item lacks
 )
 
@@ -80,7 +81,7 @@ func collect(uses []Use, faultsOf func(Use) []Fault) (list []Use) {
 	for _, u := range uses {
 		u.Faults = slices.DeleteFunc(faultsOf(u), func(f Fault) bool {
 			key := finding{kind: u.Kind, owner: u.Owner, id: u.ID, fault: f}
-			if u.Kind != Matter || !f.Retired() {
+			if u.Kind != Matter || !f.Retired() && f.Cause != Withdrawn {
 				key.holder = u.Holder
 				key.item = u.Item
 			}
@@ -93,6 +94,17 @@ func collect(uses []Use, faultsOf func(Use) []Fault) (list []Use) {
 		}
 	}
 	return list
+}
+
+// Withdrawal checks which grants, matters and endpoints depend on a department.
+func Withdrawal(dept exchange.Dept) Check {
+	return func(u Use) []Fault {
+		depends := u.Owner == dept || u.Holder == dept || u.Requester == dept
+		if !depends || !slices.Contains([]Kind{Grant, Matter, Endpoint}, u.Kind) {
+			return nil
+		}
+		return []Fault{{Withdrawn, string(dept)}}
+	}
 }
 
 // Baseline checks the codes of every use, and the prohibitions on its requests.

@@ -85,6 +85,8 @@ func (d describer) code(f Fault, item exchange.CatalogueItem) string {
 		terms = d.names.Baseline.Roles
 	case WrongSubject, NoRuleBasis:
 		return cmp.Or(d.text("word."+f.Code), f.Code)
+	case Withdrawn:
+		return d.department(exchange.Dept(f.Code))
 	case RetiredMaterial:
 		terms = d.names.Baseline.Materials
 	case Prohibited, NoField, NoRuleField, Unprotected, NoGrantField, NotDate, NotNumber:

@@ -11,8 +11,6 @@ import (
 	casecounter "xinqiao/exchange/internal/casework/counter"
 	"xinqiao/exchange/internal/casework/definition"
 	"xinqiao/exchange/internal/core/decision"
-	"xinqiao/exchange/internal/core/governance"
-	"xinqiao/exchange/internal/core/impact"
 	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/node/editing/itemdesk"
 	"xinqiao/exchange/internal/node/metrics"
@@ -62,42 +60,11 @@ func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(
 			f.Peer.Joint = service.Joint()
 			f.Peer.JointCall = service.Joint().HandleCall
 			admin.ListPendingWithdrawals().Handle(f.Admin, NoInput(service.Joint().PendingWithdrawals))
-			admin.Snapshot().Handle(f.Admin, anyCaller(snapshotWithUses(b, service)))
 			admin.PublishMatters().Handle(f.Admin, NoInput(b.Publisher.PublishMatters))
 			admin.ReviewMatters().Handle(f.Admin, anyCaller(matters.Review))
 			admin.ListMatters().Handle(f.Admin, caughtUp(b, NoInput(matters.Definitions)))
 		},
 	}}
-}
-
-// snapshotWithUses adds the uses to a governance snapshot that asks for them. It leaves them out if they cannot be
-// read, because the snapshot is needed to repair that.
-func snapshotWithUses(
-	b Base, cases *casework.Service,
-) func(context.Context, admin.SnapshotQuery) (governance.Snapshot, error) {
-	return func(ctx context.Context, q admin.SnapshotQuery) (governance.Snapshot, error) {
-		s, err := b.Publisher.Snapshot(ctx, q)
-		if err != nil || !q.Uses {
-			return s, err
-		}
-		uses, err := b.Publisher.Matters().Uses(ctx, !q.Rules && !q.Catalogue)
-		if err == nil {
-			err = cases.CountOpen(ctx, uses)
-		}
-		if err != nil {
-			b.Host.Log.Warn("failed to list the rules, grants and matters in use", "err", err)
-			return s, nil
-		}
-		s.Uses = []impact.Use{}
-		for _, u := range uses {
-			if u.Kind == impact.Endpoint {
-				s.Endpoints = append(s.Endpoints, u)
-			} else {
-				s.Uses = append(s.Uses, u)
-			}
-		}
-		return s, nil
-	}
 }
 
 // counter gives the console the backends of the API.

@@ -21,18 +21,23 @@ func (c *Cluster) MemberSnapshot(ctx context.Context) (governance.Snapshot, erro
 	if err != nil {
 		return s, err
 	}
+	return s, c.DescribeMembers(ctx, s.Members)
+}
+
+// DescribeMembers adds to each member what a renewal or a change of its administrators needs.
+func (c *Cluster) DescribeMembers(ctx context.Context, members []governance.SnapshotMember) error {
 	replaced, err := c.replacedSigners(ctx)
 	if err != nil {
-		return s, err
+		return err
 	}
-	for i := range s.Members {
-		m := &s.Members[i]
+	for i := range members {
+		m := &members[i]
 		m.SignersReplaced = replaced[m.Department]
 		if err := c.describeAdministrators(ctx, m); err != nil {
-			return s, err
+			return err
 		}
 	}
-	return s, nil
+	return nil
 }
 
 func (c *Cluster) describeAdministrators(ctx context.Context, m *governance.SnapshotMember) error {

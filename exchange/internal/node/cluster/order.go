@@ -137,6 +137,11 @@ func (c *Cluster) proposeOrder(ctx context.Context, order []byte, first ledger.I
 		if _, known, err := c.host.Ledger.Lookup(exchange.Authority, first); known || err != nil {
 			return err
 		}
+		if exchange.Is(rejection, exchange.Conflict) {
+			return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeOutdated,
+				Msg:  "the change was signed from an outdated snapshot",
+				Hint: "fetch a new snapshot, and sign the change again"}
+		}
 		if rejection != nil {
 			return fmt.Errorf(
 				"the leader rejected the change; if the snapshot was out of date, sign again with a new one: %w",

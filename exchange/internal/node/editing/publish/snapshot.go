@@ -29,14 +29,21 @@ func (p *Publisher) wholeSnapshot(ctx context.Context) (governance.Snapshot, err
 		return s, err
 	}
 	s.Shares = &shares
+	err = p.addOversight(ctx, &s)
+	return s, err
+}
+
+// addOversight adds the emergencies, what people have said about consents, and the corrections. It takes only what
+// every member sees on the ledger, which names no person and no access.
+func (p *Publisher) addOversight(ctx context.Context, s *governance.Snapshot) (err error) {
 	if s.Emergencies, err = p.services.Consents.Emergencies(ctx); err != nil {
-		return s, err
+		return err
 	}
 	if s.Answers, err = p.consentAnswers(ctx); err != nil {
-		return s, err
+		return err
 	}
 	s.Corrections, err = p.LedgerCorrections(ctx)
-	return s, err
+	return err
 }
 
 // confirmRefusal runs check. If it fails with refusal, this node may only be behind, so check runs again after the node
@@ -226,4 +233,24 @@ func (p *Publisher) CalendarEnd() time.Time {
 		days = calendar.Shipped() // that the ledger cannot be read, other metrics say
 	}
 	return days.KnownUntil(p.host.Clock())
+}
+
+// AuthoritySnapshot returns every part of the snapshot that a command of the sharing authority reads. It leaves out
+// this department's own signed files, such as its roster.
+func (p *Publisher) AuthoritySnapshot(ctx context.Context) (governance.Snapshot, error) {
+	s, err := p.estateSnapshot(ctx)
+	if err != nil {
+		return s, err
+	}
+	s.Rules.Bundles = nil
+	for dept, estate := range s.Estates {
+		estate.RuleFiles = nil
+		estate.MatterFiles = nil
+		s.Estates[dept] = estate
+	}
+	if err := p.cluster.DescribeMembers(ctx, s.Members); err != nil {
+		return s, err
+	}
+	err = p.addOversight(ctx, &s)
+	return s, err
 }
