@@ -194,6 +194,11 @@ func (s *agingSite) restore(dept string) {
 	s.check(os.Rename(s.path(dept), s.path("lost")))
 	s.run("restore --config %s/node.yaml --in night-%d.xqb --keyring lost/keys.xq --genesis-sm3 %.64s",
 		dept, s.serial, s.run("sm hash genesis.json"))
+	for _, name := range []string{"/web-ca.pem", "/trust.json"} {
+		if s.read(dept+name) != s.read("lost"+name) {
+			s.Errorf("%s%s was not restored", dept, name)
+		}
+	}
 	s.write(dept+"/trial.token", s.read("lost/trial.token")) // the client system's, so no backup has it
 	if _, err := os.Stat(s.path("holder/exports")); err != nil {
 		s.check(os.Rename(s.path("lost/exports"), s.path("holder/exports")))

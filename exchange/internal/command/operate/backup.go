@@ -50,7 +50,8 @@ department's oldest files with such a name. xinqiao-backup.timer does this every
 The backup contains a consistent snapshot of the ledger, encrypted access details, pending
 responses and evidence. It also contains the configuration and the files it names: genesis,
 certificates, HTTPS key, CRLs, encrypted keyring, rules, catalogue, built-in source records,
-database URL, consent notices, and the public keys of systems and operators.
+database URL, consent notices, and the public keys of systems and operators. If web-ca.pem and
+trust.json are beside the configuration, it contains them too.
 
 Anyone who can decrypt it can read the access details, built-in source records, HTTPS key and
 database password. Replace the last two if a backup leaks.

@@ -205,6 +205,11 @@ func printMissing(cmd *cobra.Command, r maintain.Restored) {
 		cli.Notef(cmd, "the node needs these files, which the backup lacks; provide them before you start it:\n")
 		cli.Notef(cmd, "  %s\n", strings.Join(r.MissingFiles, "\n  "))
 	}
+	if len(r.MissingTrustFiles) > 0 {
+		cli.Notef(cmd, "the backup lacks these files; the node starts without them, and the sharing authority has them "+
+			"(trust.json beside its genesis.json, web-ca.pem in its CA directory):\n")
+		cli.Notef(cmd, "  %s\n", strings.Join(r.MissingTrustFiles, "\n  "))
+	}
 }
 
 func printRestored(cmd *cobra.Command, config string, r maintain.Restored) error {

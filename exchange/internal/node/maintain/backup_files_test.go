@@ -58,6 +58,43 @@ func TestRestoreBringsBackOrNamesEachFile(t *testing.T) {
 	}
 }
 
+func TestRestoreBringsBackOrNamesTrustFiles(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	text, err := os.ReadFile("../../../../deploy/config/node.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := host.ParseConfig(filepath.Join(dir, "node.yaml"), text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	paths := []string{filepath.Join(dir, "trust.json"), filepath.Join(dir, "web-ca.pem")}
+	restore := func(files []host.File) (missing []string) {
+		var out bytes.Buffer
+		p := partWriter{t.Context(), &out}
+		s := restoring{host: host.New(c, host.Options{}), in: &backupReader{from: &out}}
+		err := errors.Join(p.putFiles(files), p.put(part{End: &backupEnd{}}, nil), os.RemoveAll(dir), s.files())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return s.missingTrustFiles()
+	}
+	if got := restore(nil); !slices.Equal(got, paths) {
+		t.Errorf("an older backup lacks %q, want %q", got, paths)
+	}
+	if err := errors.Join(host.PlaceFile(paths[0], nil), host.PlaceFile(paths[1], nil)); err != nil {
+		t.Fatal(err)
+	}
+	kept := slices.DeleteFunc(keptFiles(c), func(f host.File) bool { return !slices.Contains(paths, f.Path) })
+	if got := restore(kept); len(got) > 0 {
+		t.Errorf("a backup lacks %q", got)
+	}
+	if err := errors.Join(checkReadable(paths[0]), checkReadable(paths[1])); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestMissingExports(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -71,6 +71,8 @@ type Restored struct {
 	// MissingFiles are the paths of other files that the configuration names and the backup lacks. Except in a drill,
 	// those that are still there are left out.
 	MissingFiles []string `json:"missingFiles,omitempty"`
+	// MissingTrustFiles is MissingFiles for web-ca.pem and trust.json, which the sharing authority can send again.
+	MissingTrustFiles []string `json:"missingTrustFiles,omitempty"`
 	// Updated are the files that were taken from RestoreRequest.Keyring or from the ledger instead of the backup.
 	Updated []string `json:"updated,omitempty"`
 
@@ -133,6 +135,7 @@ func Restore(ctx context.Context, r RestoreRequest, o host.Options) (done Restor
 	}
 	s.MissingExports = missingExports(cfg)
 	s.MissingFiles = s.missingFiles()
+	s.MissingTrustFiles = s.missingTrustFiles()
 	if err := s.keepNewerKeyring(r); err != nil {
 		return s.Restored, err
 	}
