@@ -4,6 +4,7 @@ import (
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/node/adminauth"
 	"xinqiao/exchange/internal/node/assemble"
+	"xinqiao/exchange/internal/node/expiry"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/node/standby"
 )
@@ -45,7 +46,8 @@ func (n *Node) openDomains() (err error) {
 	}
 	d.citizen = assemble.NewCitizen(base, d.core, d.supply, d.casework, d.oversight, n.people)
 	d.stamps = assemble.NewTimestamps(base, n.newDB())
-	d.overview = assemble.NewOverview(base)
+	d.overview = assemble.NewOverview(base, n.sources, d.oversight, &n.metrics.Peers.Day,
+		func() []string { return failingChecks(n.readiness()) }, func() *expiry.Inventory { return n.expiries })
 	d.renewals = assemble.NewRenewals(base)
 	d.parts = []assemble.Part{assemble.NewLedger(base), assemble.NewExchange(base), d.oversight.Part, d.core.Part,
 		d.supply.Part, privacy.Part, items, d.casework.Part, d.citizen.Part, assemble.NewReadable(base),

@@ -127,6 +127,15 @@ func (n *Node) problems() (reasons []string) {
 	return reasons
 }
 
+func failingChecks(checks []check) (names []string) {
+	for _, c := range checks {
+		if !c.OK {
+			names = append(names, c.Name)
+		}
+	}
+	return names
+}
+
 // Ready reports whether the node can conduct exchanges.
 func (n *Node) Ready() bool { return len(n.problems()) == 0 }
 

@@ -13,7 +13,7 @@ import (
 	"xinqiao/ledger"
 )
 
-// certs returns the authority's or this department's certificates from the ledger, or else from the files.
+// certs returns a department's certificates from the ledger, or else from this node's files.
 func (v *Inventory) certs(dept exchange.Dept) ledger.CertPair {
 	h := v.host
 	if h.Ledger != nil {
@@ -21,35 +21,39 @@ func (v *Inventory) certs(dept exchange.Dept) ledger.CertPair {
 			return held.Pairs()[0]
 		}
 	}
-	if dept == exchange.Authority {
+	switch dept {
+	case exchange.Authority:
 		return ledger.CertPair{Sign: h.ID.Anchors.AuthoritySignDER, Enc: h.ID.Anchors.AuthorityEncDER}
+	case h.Config.Department:
+		return h.ID.Credentials.Load().Pair
 	}
-	return h.ID.Credentials.Load().Pair
+	return ledger.CertPair{}
 }
 
 func (v *Inventory) chainsInUse() [][]byte {
 	return [][]byte{v.certs(exchange.Authority).Sign, v.certs(v.host.Config.Department).Sign}
 }
 
-// addCertificates adds the authority's and this department's certificates, and the CAs above them.
-func (v *Inventory) addCertificates(d dates) {
-	owners := map[string]exchange.Dept{"authority": exchange.Authority, "certificate": v.host.Config.Department}
-	for kind, dept := range owners {
-		pair := v.certs(dept)
-		for _, chain := range [][]byte{pair.Sign, pair.Enc} {
-			root := cert.Rollovers(chain)
-			if len(root) == 0 {
-				root = v.host.ID.Anchors.RootDER
-			}
-			for _, der := range [][]byte{chain, cert.Issuer(chain), root} {
-				switch c, _ := cert.Describe(der); c.Kind { // no kind if there is no issuing CA
-				case cert.KindDepartment:
-					d.add(kind, c.Usage, c.NotAfter)
-				case cert.KindIssuingCA:
-					d.add("issuing-ca", c.Name, c.NotAfter)
-				case cert.KindRoot:
-					d.add("root", c.Name, c.NotAfter)
-				}
+// addCertificates adds the certificates of a department or the authority, and the CAs above them.
+func (v *Inventory) addCertificates(d dates, dept exchange.Dept) {
+	kind := "certificate"
+	if dept == exchange.Authority {
+		kind = "authority"
+	}
+	pair := v.certs(dept)
+	for _, chain := range [][]byte{pair.Sign, pair.Enc} {
+		root := cert.Rollovers(chain)
+		if len(root) == 0 {
+			root = v.host.ID.Anchors.RootDER
+		}
+		for _, der := range [][]byte{chain, cert.Issuer(chain), root} {
+			switch c, _ := cert.Describe(der); c.Kind { // no kind if there is no issuing CA
+			case cert.KindDepartment:
+				d.add(kind, c.Usage, c.NotAfter)
+			case cert.KindIssuingCA:
+				d.add("issuing-ca", c.Name, c.NotAfter)
+			case cert.KindRoot:
+				d.add("root", c.Name, c.NotAfter)
 			}
 		}
 	}

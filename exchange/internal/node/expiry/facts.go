@@ -15,7 +15,7 @@ import (
 	"xinqiao/policy/rule"
 )
 
-// A snapshot holds the facts in force that concern this department.
+// A snapshot holds the facts in force that concern some departments.
 type snapshot struct {
 	stamp      stamp
 	facts      []*ledger.Fact
@@ -28,19 +28,21 @@ type stamp struct {
 	hour    int64
 }
 
-func (v *Inventory) read(ctx context.Context, now time.Time) (s snapshot, err error) {
+func (v *Inventory) read(ctx context.Context, now time.Time, depts ...exchange.Dept) (s snapshot, err error) {
 	if v.host.Ledger == nil {
 		return s, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second) // no scrape waits for a ledger that is behind
 	defer cancel()
-	self := v.host.Config.Department
 	err = v.host.Ledger.Read(ctx, func(view *ledger.View) error {
 		s = snapshot{stamp: stamp{hour: now.Truncate(time.Hour).Unix()}, parts: v.host.Ledger.PartSource()}
-		facts := view.GrantsOf(self)
-		for _, t := range []ledger.FactType{ledger.FactBaseline, ledger.FactCert, ledger.FactMember, ledger.FactRules,
-			ledger.FactRestrictions, ledger.FactRoster, ledger.FactMatters} {
-			facts = append(facts, view.Fact(t, string(self)), view.Fact(t, string(exchange.Authority)))
+		var facts []*ledger.Fact
+		for _, dept := range depts {
+			facts = append(facts, view.GrantsOf(dept)...)
+			for _, t := range []ledger.FactType{ledger.FactBaseline, ledger.FactCert, ledger.FactMember,
+				ledger.FactRules, ledger.FactRestrictions, ledger.FactRoster, ledger.FactMatters} {
+				facts = append(facts, view.Fact(t, string(dept)))
+			}
 		}
 		for _, f := range facts {
 			if s.stamp.version = max(s.stamp.version, f.Ref().Version); f != nil && f.Active {

@@ -9,37 +9,17 @@ import (
 	"sync"
 	"time"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/decision"
 	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/core/overview"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/server"
 )
 
 // notice is how long before its expiry an entry is due. The alert XinqiaoExpiry has the same value.
 const notice = governance.RenewalWindow
-
-// renewal gives the commands that renew each kind of entry. deploy/docs/operate/renewal.md has them in full.
-var renewal = map[string]string{
-	"root":          "xinqiao pki init --replaces, xinqiao authority renew",
-	"issuing-ca":    "xinqiao pki init --under",
-	"authority":     "xinqiao pki issue --dept authority --keyring FILE, xinqiao authority renew",
-	"certificate":   "xinqiao pki issue --dept D --csr DIR, xinqiao renew",
-	"https":         "xinqiao pki issue --web --host HOST, xinqiao renew",
-	"tls-file":      "systemctl restart xinqiao",
-	"crl":           "xinqiao pki revoke --refresh",
-	"person-crl":    "xinqiao manual runbooks/XinqiaoPersonListsEnd",
-	"administrator": "xinqiao admin apply, xinqiao member set",
-	"system":        "xinqiao system reload",
-	"rule":          "xinqiao policy sign --keyring FILE, xinqiao policy publish",
-	"rules":         "xinqiao policy sign --keyring FILE, xinqiao policy publish",
-	"restrictions":  "xinqiao policy sign --keyring FILE, xinqiao policy publish",
-	"roster":        "xinqiao roster sign --keyring FILE, xinqiao roster publish",
-	"matters":       "xinqiao matter sign --keyring FILE, xinqiao matter publish",
-	"exception":     "xinqiao matter sign --keyring FILE, xinqiao matter publish",
-	"grant":         "xinqiao share request",
-	"calendar":      "xinqiao policy baseline",
-}
 
 type key struct{ kind, name string }
 
@@ -71,6 +51,8 @@ type Inventory struct {
 	mu     sync.Mutex
 	stamp  stamp // of parsed
 	parsed dates
+
+	members sync.Map // a department → its latest memberDates
 }
 
 // New returns the inventory of a host whose identity is open; its ledger and people may be nil.
@@ -103,8 +85,8 @@ func (v *Inventory) List(ctx context.Context) []admin.Expiry {
 		if k.kind == "person-crl" { // CAs issue these daily
 			window = time.Hour
 		}
-		list = append(list,
-			admin.Expiry{Kind: k.kind, Name: k.name, Expires: end, Due: end.Sub(now) <= window, Renew: renewal[k.kind]})
+		list = append(list, admin.Expiry{Kind: k.kind, Name: k.name, Expires: end, Due: end.Sub(now) <= window,
+			Renew: overview.RenewalCommand(k.kind)})
 	}
 	slices.SortFunc(list, func(a, b admin.Expiry) int {
 		return cmp.Or(a.Expires.Compare(b.Expires), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
@@ -115,7 +97,7 @@ func (v *Inventory) List(ctx context.Context) []admin.Expiry {
 // published returns the entries that take time to parse. They are parsed again after a change on the ledger, and once
 // an hour. While the ledger cannot be read, the last result stands.
 func (v *Inventory) published(ctx context.Context, now time.Time) dates {
-	s, err := v.read(ctx, now)
+	s, err := v.read(ctx, now, v.host.Config.Department, exchange.Authority)
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.parsed == nil || err == nil && s.stamp != v.stamp {
@@ -124,7 +106,8 @@ func (v *Inventory) published(ctx context.Context, now time.Time) dates {
 		if c, err := v.host.Operators.Load(host.ConfigFile(v.host.Config)); err == nil {
 			v.parsed.addFiles(c)
 		}
-		v.addCertificates(v.parsed)
+		v.addCertificates(v.parsed, exchange.Authority)
+		v.addCertificates(v.parsed, v.host.Config.Department)
 		v.parsed.addFacts(s, now)
 	}
 	return maps.Clone(v.parsed)

@@ -21,6 +21,8 @@ const (
 
 // Peers measures exchanges by the other department.
 type Peers struct {
+	Day Day // all departments together
+
 	members   func() []exchange.Dept
 	exchanges *prometheus.CounterVec
 	seconds   *prometheus.HistogramVec
@@ -49,11 +51,13 @@ func (m *Registry) MeasurePeers(members func() []exchange.Dept) *Peers {
 
 // Asked counts an exchange in which this node was the requester.
 func (p *Peers) Asked(holder exchange.Dept, succeeded bool, took time.Duration) {
+	p.Day.count(requesterRole, succeeded)
 	p.observe(asRequester, holder, succeeded, took)
 }
 
 // Answered counts an exchange in which this node was the holder.
 func (p *Peers) Answered(requester exchange.Dept, succeeded bool, took time.Duration) {
+	p.Day.count(holderRole, succeeded)
 	p.observe(asHolder, requester, succeeded, took)
 }
 

@@ -40,6 +40,7 @@ func (m *Mapping) CheckAge(asOf, now time.Time) error {
 // withAge adds to a report that its data is too old or, from half of its maximum age on, when it will be.
 func (m *Mapping) withAge(r quality.Report, now time.Time) quality.Report {
 	if tooOld := m.CheckAge(r.AsOf, now); tooOld != nil {
+		r.TooOld = true
 		return WithHold(r, tooOld)
 	}
 	if !r.AsOf.IsZero() && 2*daysBetween(r.AsOf, now) > m.maxAgeDays() {

@@ -20,6 +20,8 @@ type Report struct {
 	Held bool `json:"held,omitempty"`
 	// Expires is when the data will be too old to be served. It is set once half of that time has passed.
 	Expires time.Time `json:"expires,omitzero"`
+	// TooOld is true if the data is held because it is past that time.
+	TooOld bool `json:"-"`
 	// Warning says what the counts below do not cover.
 	Warning string `json:"warning,omitempty"`
 	// IncompleteKey and WarningKey are those texts in translatable form. A fixed text needs none.
