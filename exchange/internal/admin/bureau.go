@@ -4,6 +4,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/core/overview"
+	"xinqiao/exchange/internal/core/renewal"
 )
 
 // Overview asks every member for a report that is signed together with the given challenge.
@@ -25,3 +26,13 @@ type Inbox struct {
 
 // FetchInbox returns the sharing authority's inbox.
 func FetchInbox() Operation[None, Inbox] { return declare[Inbox]("/inbox", SocketUser, noInput()) }
+
+// Delivered says what a department's node has done with the reply to its renewal request.
+type Delivered struct {
+	Outcome renewal.Outcome `json:"outcome"`
+}
+
+// DeliverRenewal takes the reply to a renewal request to its department.
+func DeliverRenewal() Operation[[]byte, Delivered] {
+	return declare[Delivered]("/renewals", SocketUser, rawBody(renewal.MaxSize))
+}

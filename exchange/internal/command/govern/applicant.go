@@ -39,24 +39,52 @@ func readApplicant(path, origin string, approved []string, now time.Time) (*appl
 	if err != nil {
 		return nil, cli.Hint(err, "use the .request file that xinqiao init wrote")
 	}
-	a := &applicant{webKey: []byte(request.Documents[pki.RequestWebKey])}
-	a.Admission, err = governance.ReadApplicant(origin,
-		[]byte(request.Documents[pki.AdmissionFile]), []byte(request.Documents[pki.AdminsFile]), now)
+	a, err := applicantOf(request, origin, now)
 	if err == nil {
-		err = a.readCSRs(request, approved)
+		err = a.checkHosts(approved)
 	}
 	if err != nil {
 		return nil, exchange.Errorf("%s: %w", path, err)
+	}
+	return a, nil
+}
+
+func applicantOf(request joinfile.File, origin string, now time.Time) (a *applicant, err error) {
+	a = &applicant{webKey: []byte(request.Documents[pki.RequestWebKey])}
+	a.Admission, err = governance.ReadApplicant(origin,
+		[]byte(request.Documents[pki.AdmissionFile]), []byte(request.Documents[pki.AdminsFile]), now)
+	if err == nil {
+		err = a.readCSRs(request)
+	}
+	if err != nil {
+		return nil, err
 	}
 	a.fingerprint, err = request.Fingerprint()
 	return a, err
 }
 
-func (a *applicant) readCSRs(request joinfile.File, approved []string) error {
-	for _, addr := range []string{a.Member.Raft, a.Member.Peer} {
-		host, _, _ := net.SplitHostPort(strings.ToLower(addr)) // the addresses are checked with the other members'
-		approved = append(slices.Clip(approved), host)
+// checkHosts refuses names in the certificate requests that are neither approved nor in the node's addresses.
+func (a *applicant) checkHosts(approved []string) error {
+	approved = slices.Concat(approved, hostsOf(a.Member))
+	for _, csr := range []cert.CSR{a.sign, a.enc} {
+		if refused := refusedHosts(csr, approved); len(refused) > 0 {
+			return cli.Exit(cli.ExitDenied, unapprovedHosts(csr.Usage, refused))
+		}
 	}
+	return nil
+}
+
+// hostsOf returns the host names in a member's addresses.
+func hostsOf(m ledger.Member) (hosts []string) {
+	for _, addr := range []string{m.Raft, m.Peer, m.Standby.Raft, m.Standby.Peer} {
+		if host, _, err := net.SplitHostPort(strings.ToLower(addr)); err == nil {
+			hosts = append(hosts, host)
+		}
+	}
+	return hosts
+}
+
+func (a *applicant) readCSRs(request joinfile.File) error {
 	for name, csr := range map[string]*cert.CSR{pki.SignCSRFile: &a.sign, pki.EncCSRFile: &a.enc} {
 		der, err := cert.DecodeCSR([]byte(request.Documents[name]))
 		if err == nil {
@@ -68,9 +96,6 @@ func (a *applicant) readCSRs(request joinfile.File, approved []string) error {
 		if csr.Dept != string(a.Dept) {
 			return cli.Exit(cli.ExitDenied, exchange.Errorf("the %s request is for %s, not %s", csr.Usage, csr.Dept,
 				a.Dept))
-		}
-		if refused := refusedHosts(*csr, approved); len(refused) > 0 {
-			return cli.Exit(cli.ExitDenied, unapprovedHosts(csr.Usage, refused))
 		}
 	}
 	return nil
@@ -107,13 +132,18 @@ func (f *issuer) certify(store *ca.Store, a *applicant, now time.Time) error {
 		return err
 	}
 	a.webCert = webCert
+	a.Certs, err = issuePair(store, a.sign, a.enc, now)
+	return err
+}
+
+// issuePair issues a department's signing and encryption certificates.
+func issuePair(store *ca.Store, sign, enc cert.CSR, now time.Time) (ledger.Certs, error) {
 	request := func(usage cert.Usage, csr cert.CSR) cert.Request {
 		return cert.Request{Dept: csr.Dept, Usage: usage, Key: csr.Key, Hosts: csr.Hosts, Lifetime: days(pki.Days)}
 	}
-	chains, err := store.IssuePair(
-		ca.PairRequest{Sign: request(cert.Signing, a.sign), Enc: request(cert.Encryption, a.enc)}, now)
-	a.Certs = ledger.Certs{Sign: chains[cert.Signing], Enc: chains[cert.Encryption]}
-	return err
+	pair := ca.PairRequest{Sign: request(cert.Signing, sign), Enc: request(cert.Encryption, enc)}
+	chains, err := store.IssuePair(pair, now)
+	return ledger.Certs{Sign: chains[cert.Signing], Enc: chains[cert.Encryption]}, err
 }
 
 // writeReply writes DIR/DEPARTMENT.reply with the applicant's certificates and the ledger's documents.
@@ -131,8 +161,12 @@ func (f *issuer) writeReply(dir string, a *applicant, documents map[string]strin
 			return "", err
 		}
 	}
-	path = filepath.Join(dir, string(a.Dept)+".reply")
+	path = replyPath(dir, a.Dept)
 	return path, pki.WriteJoinFile(path, reply)
+}
+
+func replyPath(dir string, dept exchange.Dept) string {
+	return filepath.Join(dir, string(dept)+".reply")
 }
 
 // ledgerDocuments reads the genesis file and the trust file that xinqiao genesis wrote to dir.

@@ -15,8 +15,18 @@ import (
 )
 
 func newAuthorityCommand() *cobra.Command {
-	return cli.Parent(&cobra.Command{Use: "authority", Short: "Renew the sharing authority's certificates and keys"},
-		newAuthorityRenew())
+	return cli.Parent(&cobra.Command{
+		Use:   "authority",
+		Short: "Fetch, sign and submit the sharing authority's decisions",
+		Long: `Do the sharing authority's work in three steps. Only the second needs the authority's key, and it
+needs no network:
+
+  1. xinqiao authority fetch --out inbox.json
+  2. xinqiao authority sign inbox.json --keyring authority/keys.xq --ca ca --out outbox.json
+  3. xinqiao authority submit outbox.json
+
+See xinqiao manual operate/county.`,
+	}, newAuthorityFetch(), newAuthoritySign(), newAuthoritySubmit(), newAuthorityRenew())
 }
 
 func newAuthorityRenew() *cobra.Command {

@@ -12,9 +12,7 @@ import (
 
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/snapshot"
-	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/ledger"
 )
 
@@ -75,19 +73,16 @@ func newFeatureEnable() *cobra.Command {
 Before it signs, the command names what has to be upgraded first: the nodes and standby hosts that
 are too old or whose version is unknown, and the programs and pages that no node can check.
 Submitting the change is refused while a node or standby host is too old, or a node is unreachable.`,
-		Example: `  xinqiao member list --config node.yaml -o json > standing.json
-  xinqiao feature enable --standing standing.json --keyring authority/keys.xq --out order.xq
-  xinqiao member submit --config node.yaml order.xq`,
+		Example: `  xinqiao authority fetch --config node.yaml --out inbox.json
+  xinqiao feature enable --standing inbox.json --keyring authority/keys.xq --out outbox.json
+  xinqiao authority submit --config node.yaml outbox.json`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, names []string) error {
-			content, err := fileio.ReadTextFile(cli.Flag(cmd, "standing"))
+			in, err := snapshot.ReadInbox(cmd, cli.Flag(cmd, "standing"))
 			if err != nil {
 				return err
 			}
-			s, err := governance.ReadSnapshot(content)
-			if err != nil {
-				return err
-			}
+			s := in.Snapshot
 			changes, err := s.EnableFeatures(names...)
 			if err != nil {
 				return cli.UsageError(cmd, err)
@@ -95,7 +90,7 @@ Submitting the change is refused while a node or standby host is too old, or a n
 			if len(changes) == 0 {
 				return errors.New("nothing to sign: the features are already enabled")
 			}
-			printRequiredUpgrades(cmd, hostVersions(cmd, s, versionsIn(content)), changes)
+			printRequiredUpgrades(cmd, hostVersions(cmd, s, in.Versions), changes)
 			return snapshot.SignChange(cmd, s, changes...)
 		},
 	}, snapshot.ChangeFlags)

@@ -33,13 +33,6 @@ func withVersions(cmd *cobra.Command, snapshot []byte) []byte {
 	return append(extended, '\n')
 }
 
-// versionsIn returns what withVersions has added.
-func versionsIn(snapshot []byte) admin.FeatureReport {
-	var fields struct{ Versions admin.FeatureReport }
-	_ = json.Unmarshal(snapshot, &fields) // what is unreadable stays unknown
-	return fields.Versions
-}
-
 // A hostVersion is what is known of one host's program. An empty version is unknown.
 type hostVersion struct {
 	name     string

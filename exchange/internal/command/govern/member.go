@@ -1,16 +1,16 @@
 package govern
 
 import (
-	"os"
+	"errors"
 
 	"github.com/spf13/cobra"
 
-	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/command/internal/bureau"
 	"xinqiao/exchange/internal/command/internal/cli"
+	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/node/host"
-	"xinqiao/ledger"
 )
 
 // newMemberCommand returns `xinqiao member`: who belongs to a ledger after its
@@ -20,17 +20,18 @@ func newMemberCommand() *cobra.Command {
 	return cli.Parent(&cobra.Command{
 		Use:   "member",
 		Short: "Manage ledger members and voters",
-		Long: `Manage ledger members and voters. Only the sharing authority can change them. Export a governance
-snapshot at any node, sign the change offline at the authority, then submit it at any node:
+		Long: `Manage ledger members and voters. Only the sharing authority can change them. It fetches its inbox
+from any node, signs offline, and submits the result at any node:
 
-  1. xinqiao member list --config node.yaml -o json > standing.json
-  2. xinqiao member set renshe --standing standing.json … --out order.xq
-  3. xinqiao member submit --config node.yaml order.xq
+  1. xinqiao authority fetch --out inbox.json
+  2. xinqiao member set renshe --standing inbox.json … --out outbox.json
+  3. xinqiao authority submit outbox.json
 
-A signed change is bound to its snapshot. It has no effect if another change by the authority is
-recorded first.`,
+Repeat step 2 with --append to put several changes into one outbox. An outbox has no effect if
+another change by the authority is recorded first.`,
 	}, newMemberList(), newMemberAdmit(), newMemberSet(), newMemberWithdraw(), newMemberRecover(),
-		newMemberWitnesses(), newMemberSnapshot(), newMemberMove(), newMemberInherit(), newMemberSubmit())
+		newMemberWitnesses(), snapshot.ExportCommand("Export a snapshot for signing a succession", "member"),
+		newMemberMove(), newMemberInherit(), newMemberSubmit())
 }
 
 func newMemberList() *cobra.Command {
@@ -77,27 +78,16 @@ func newMemberSubmit() *cobra.Command {
 		Short:   "Submit a change signed by the sharing authority",
 		Example: "  xinqiao member submit --config node.yaml order.xq",
 		Args:    cli.ExactArgs(1),
-		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, _ host.Config, args []string) error {
-			order, err := os.ReadFile(args[0])
+		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg host.Config, args []string) error {
+			box, err := snapshot.ReadOutbox(args[0])
 			if err != nil {
 				return err
 			}
-			list, err := cli.CallRaw(cmd, admin.SubmitOrder(), order)
-			return submitted(cmd, list, err)
+			done, err := submit(cmd, bureau.Node{Config: &cfg}, box)
+			if done.Entries != nil {
+				err = errors.Join(err, cli.ShowJSON(cmd, done.Entries))
+			}
+			return err
 		}),
 	}, cli.ConfigFlag, cli.OutputFlag)
-}
-
-// submitted says what became of an order, and fails when not all of it took effect.
-func submitted(cmd *cobra.Command, list []admin.Ordered, err error) error {
-	for _, o := range list {
-		if !cli.WantsJSON(cmd) {
-			cli.Outf(cmd, "entry %s at %d: %s %s\n", o.Entry, o.Index, o.Result, o.Slot)
-		}
-		if o.Result != ledger.Committed.String() && err == nil {
-			err = cli.Hint(exchange.Errorf("entry %s is %s: %s", o.Entry, o.Result, o.Slot),
-				"the snapshot is out of date; take a new one (xinqiao member list) and sign the change again")
-		}
-	}
-	return err
 }

@@ -1,19 +1,15 @@
 package govern
 
 import (
-	"encoding/json"
-	"errors"
 	"path/filepath"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/command/internal/bureau"
 	"xinqiao/exchange/internal/command/internal/cli"
-	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/pki"
 	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/core/governance"
@@ -34,16 +30,17 @@ func newMemberAdmit() *cobra.Command {
 		Long: `As the sharing authority, admit the department that sent a join request (xinqiao init). The command
 issues its certificates, signs its membership and writes the reply file for xinqiao join.
 
-With --standing, it works offline and also writes the signed change for xinqiao member submit. With
---config, it reads the snapshot from a running node on this machine and submits the change there.`,
+With --standing, it works offline and adds the signed change to order.xq, beside the reply. With
+--config, it reads the snapshot from a running node on this machine and submits the change there.
+To admit several departments at once, use xinqiao authority sign.`,
 		Example: "  xinqiao member admit renshe.request --ca ca --keyring authority/keys.xq --standing standing.json",
 		Args:    cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return pki.Advise(f.run(cmd, args[0], cli.Now(cmd)))
+			return pki.Advise(f.run(cmd, args[0]))
 		},
 	}, f.issuer.add, snapshot.AuthorityKeyFlags, cli.OutputFlag)
 	flags := cmd.Flags()
-	flags.String("standing", "", "governance snapshot file (xinqiao member list -o json)")
+	flags.String("standing", "", "inbox or other governance snapshot (xinqiao authority fetch)")
 	flags.StringVar(&f.config, "config", "", "configuration file of the running node")
 	flags.StringVar(&f.dir, "dir", ".", "directory with genesis.json and trust.json; the reply is written there")
 	flags.StringVar(&f.digest, "request-sm3", "", "hash of the request, confirmed by the department")
@@ -54,114 +51,60 @@ With --standing, it works offline and also writes the signed change for xinqiao 
 	return cmd
 }
 
-func (f *admitFlags) run(cmd *cobra.Command, request string, now time.Time) error {
-	documents, err := ledgerDocuments(f.dir)
-	if err != nil {
-		return err
-	}
+func (f *admitFlags) run(cmd *cobra.Command, request string) error {
 	s, err := snapshot.Part(cmd, admin.SnapshotQuery{})
 	if err != nil {
 		return err
 	}
-	a, err := readApplicant(request, s.Origin, f.hosts, now)
+	outbox := filepath.Join(f.dir, pki.OrderFile)
+	if f.config == "" { // an earlier admission there has had its reply, so it must not be lost
+		if s, err = snapshot.After(outbox, s); err != nil {
+			return err
+		}
+	}
+	a, err := readApplicant(request, s.Origin, f.hosts, cli.Now(cmd))
 	if err != nil {
 		return err
 	}
 	a.Member.Voter = f.vote
-	if err := f.check(cmd, s, a); err != nil {
+	if f.digest != "" && !strings.EqualFold(f.digest, a.fingerprint) {
+		return cli.Exit(cli.ExitUnverified, cli.Hint(exchange.Errorf("the request's hash is %s", a.fingerprint),
+			"do not use the file; ask the department to resend it, and investigate how it was delivered"))
+	}
+	signer := &signer{cmd: cmd, issuer: f.issuer, dir: f.dir, snapshot: s}
+	defer signer.close()
+	if err := signer.checkApplicant(a); err != nil {
 		return err
 	}
 	if err := a.print(cmd); err != nil {
 		return err
 	}
-	order, err := f.sign(cmd, s, a, []byte(documents[pki.GenesisFile]), now)
-	if err != nil {
+	if err := signer.admit(a); err != nil {
 		return err
 	}
-	next, err := s.After(gm.Emmansun(), order)
-	if err != nil {
+	if err := signer.writeJoinReplies(); err != nil {
 		return err
 	}
-	members, err := json.Marshal(next)
-	if err != nil {
+	if err := f.deliver(cmd, outbox, signer.snapshot); err != nil {
 		return err
 	}
-	documents[pki.MembersFile] = string(members)
-	reply, err := f.writeReply(f.dir, a, documents)
-	if err != nil {
-		return err
-	}
-	result := map[string]any{"department": a.Dept, "reply": reply, "submitted": f.config != ""}
-	if err := f.deliver(cmd, order); err != nil {
-		return err
-	}
-	digest, err := fileio.HashFile(cmd, filepath.Join(f.dir, pki.GenesisFile))
-	if err != nil {
-		return err
-	}
-	cli.Notef(cmd, "Send %s to the department, and confirm the genesis hash by telephone: %s\n", reply, digest)
-	return cli.ShowJSON(cmd, result)
-}
-
-func (f *admitFlags) check(cmd *cobra.Command, s governance.Snapshot, a *applicant) error {
-	if f.digest != "" && !strings.EqualFold(f.digest, a.fingerprint) {
-		return cli.Exit(cli.ExitUnverified, cli.Hint(exchange.Errorf("the request's hash is %s", a.fingerprint),
-			"do not use the file; ask the department to resend it, and investigate how it was delivered"))
-	}
-	if was := s.Member(a.Dept); was.Active || was.Version > 0 {
-		return cli.Hint(exchange.Errorf("%s is or was a member already", a.Dept),
-			"change or readmit it with xinqiao member set")
-	}
-	if err := governance.CheckAddresses(a.Dept, a.Member, s.ActiveMembers()); err != nil {
-		return err
-	}
-	if !a.Member.Voter {
-		return nil
-	}
-	return votersAfter(cmd, s, a.Dept, true)
-}
-
-// sign issues the applicant's certificates and returns the signed change that admits it.
-func (f *admitFlags) sign(
-	cmd *cobra.Command, s governance.Snapshot, a *applicant, genesis []byte, now time.Time,
-) ([]byte, error) {
-	keys, passphrase, err := snapshot.OpenAuthority(cmd)
-	if err != nil {
-		return nil, err
-	}
-	defer keys.Close()
-	store, err := openCA(cmd, f.ca, f.caPassphraseFile, passphrase, now)
-	if err != nil {
-		return nil, err
-	}
-	defer store.Close()
-	g, err := governance.ParseGenesis(genesis)
-	if err != nil {
-		return nil, err
-	}
-	if g.Origin != s.Origin || g.Root != rootPEM(store) {
-		return nil, cli.Hint(errors.New("the CA, the snapshot and genesis.json do not belong to one ledger"),
-			"check --ca and --dir")
-	}
-	if err := f.certify(store, a, now); err != nil {
-		return nil, err
-	}
-	was := s.Member(a.Dept)
-	warnOfQuorum(cmd, s, was.Pending)
-	return snapshot.SignOrder(s, keys, now, was.Become(a.Member), was.Certify(a.Certs))
+	return cli.ShowJSON(cmd,
+		map[string]any{"department": a.Dept, "reply": replyPath(f.dir, a.Dept), "submitted": f.config != ""})
 }
 
 // deliver submits the signed change, or writes it for a node to submit.
-func (f *admitFlags) deliver(cmd *cobra.Command, order []byte) error {
-	if f.config != "" {
-		list, err := cli.Call(cmd, admin.SubmitOrder(), order)
-		return submitted(cmd, list, err)
+func (f *admitFlags) deliver(cmd *cobra.Command, outbox string, s governance.Snapshot) error {
+	if f.config == "" {
+		if err := snapshot.WriteOutbox(cmd, outbox, s); err != nil {
+			return err
+		}
+		snapshot.NoteNext(cmd, outbox)
+		return nil
 	}
-	if err := fileio.WriteFiles(f.dir, fileio.PrivateFile(pki.OrderFile, order)); err != nil {
+	cfg, err := cli.LoadConfig(cmd)
+	if err != nil {
 		return err
 	}
-	path := filepath.Join(f.dir, pki.OrderFile)
-	cli.Notef(cmd, "Wrote %s. Next, at any node, before the authority signs anything else: "+
-		"xinqiao member submit --config node.yaml %s\n", path, path)
-	return nil
+	_, err = submit(cmd, bureau.Node{Config: &cfg}, governance.Outbox{Orders: s.Ahead()})
+	return err
 }

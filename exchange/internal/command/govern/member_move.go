@@ -15,21 +15,6 @@ import (
 	"xinqiao/exchange/internal/node/host"
 )
 
-func newMemberSnapshot() *cobra.Command {
-	return cli.New(&cobra.Command{
-		Use:     "standing --config FILE",
-		Short:   "Export a snapshot for signing a succession",
-		Example: "  xinqiao member standing --config node.yaml > standing.json",
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			b, err := cli.Call(cmd, admin.Snapshot().Raw(), admin.SnapshotQuery{Estates: true})
-			if err != nil {
-				return err
-			}
-			return cli.WriteRaw(cmd, b)
-		},
-	}, cli.ConfigFlag)
-}
-
 // moveFlags are a succession as it is typed.
 type moveFlags struct {
 	to, document   string
@@ -71,7 +56,7 @@ func (f *moveFlags) run(cmd *cobra.Command, name string) error {
 	}
 	if s.Estates == nil || s.Catalogue == nil || s.Shares == nil {
 		return cli.Hint(errors.New("the snapshot lacks the departments' items and matters"),
-			"create it with xinqiao member standing --config node.yaml")
+			"create it with xinqiao authority fetch")
 	}
 	move := governance.Move{From: from.Department, To: exchange.Dept(f.to), Document: f.document,
 		Items: cli.ConvertAll[exchange.Item](f.items), Matters: cli.ConvertAll[exchange.Matter](f.matters)}

@@ -78,6 +78,11 @@ func (f *renewalFlags) signRecovery(cmd *cobra.Command, s governance.Snapshot, c
 	}
 	slices.Sort(taken)
 	cli.Printf(cmd, to, "Votes or memberships removed: %s\n", cli.Dash(strings.Join(taken, ", ")))
+	if !holdsRecovery(out) {
+		if err := snapshot.CheckReplaceable(out, s); err != nil {
+			return cli.Hint(exchange.Errorf("%s exists, and is not an earlier recovery", out), "choose another file name")
+		}
+	}
 	order, err := f.recoveryFile(cmd, s, changes)
 	if err == nil {
 		err = os.WriteFile(out, order, 0o600)
@@ -89,4 +94,13 @@ func (f *renewalFlags) signRecovery(cmd *cobra.Command, s governance.Snapshot, c
 		"Wrote %s. Within nine minutes, with the node of %s stopped: xinqiao recover --config node.yaml %s, "+
 			"then start it\n", out, s.Node.Department, out)
 	return snapshot.ShowChange(cmd, changes)
+}
+
+// holdsRecovery reports whether a file is a signed recovery. That may be replaced: it expires within minutes, and must
+// then be signed again.
+func holdsRecovery(path string) bool {
+	file, _ := fileio.ReadSmall(path) // an unreadable file holds none
+	frames := ledger.RecoveryFrames(file)
+	entries, err := governance.OrderEntries(frames[len(frames)-1])
+	return err == nil && entries[0].Fact != nil && entries[0].Fact.Type == ledger.FactRecovery
 }

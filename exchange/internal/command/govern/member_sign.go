@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange/internal/command/internal/render"
 	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/core/impact"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
 )
@@ -272,10 +273,11 @@ func votersAfter(cmd *cobra.Command, s governance.Snapshot, dept exchange.Dept, 
 func newMemberWithdraw() *cobra.Command {
 	var certs bool
 	cmd := cli.New(&cobra.Command{
-		Use:   "withdraw DEPARTMENT --standing FILE --keyring FILE --out FILE",
+		Use:   "withdraw DEPARTMENT --standing FILE [--keyring FILE --out FILE]",
 		Short: "Sign the withdrawal of a membership or its certificates",
 		Long: `As the sharing authority, withdraw a department's membership. Nodes stop responding to it,
-accesses that depend on it are no longer recorded, and it is removed from Raft.
+accesses that depend on it are no longer recorded, and it is removed from Raft. The command lists
+the grants, matters and endpoints that stop working. Without --keyring, it signs nothing.
 
 --certificates withdraws only its certificates, for example after key theft. It cannot exchange
 data until the authority sets new ones with xinqiao member set.`,
@@ -299,9 +301,18 @@ data until the authority sets new ones with xinqiao member set.`,
 				cli.Notef(cmd, "%s is a witness. Name another one in its place with xinqiao member witnesses.\n",
 					args[0])
 			}
+			if err := snapshot.NoteBreakage(cmd, s, impact.Withdrawal(was.Department)); err != nil {
+				return err
+			}
+			if cli.Flag(cmd, "keyring") == "" {
+				cli.Notef(cmd, "Nothing was signed. To sign, add --keyring and --out.\n")
+				return nil
+			}
 			return snapshot.SignChange(cmd, s, ledger.FactChange{Type: t, Key: args[0], Action: ledger.Withdraw})
 		},
-	}, snapshot.ChangeFlags)
+	}, snapshot.OptionalChangeFlags)
+	cli.Require(cmd, "standing")
+	cmd.MarkFlagsRequiredTogether("keyring", "out")
 	cmd.Flags().BoolVar(&certs, "certificates", false, "withdraw only the certificates")
 	return cmd
 }

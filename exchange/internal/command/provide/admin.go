@@ -160,8 +160,8 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 		next := "xinqiao admin apply " + path + " --keyring THEIRS, by another administrator in another role"
 		cli.Printf(cmd, to, "Next: %s\n", next)
 	} else {
-		cli.Printf(cmd, to, "Next: send %s to the authority, for xinqiao member set %s --administrators\n",
-			path, a.Department)
+		cli.Printf(cmd, to, "Next: send %s to the authority, and confirm its hash by telephone:\n  %x\n",
+			path, engine.Sum(b))
 	}
 	if err := os.WriteFile(path, b, 0o644); err != nil {
 		return err

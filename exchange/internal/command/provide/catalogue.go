@@ -80,7 +80,7 @@ func checkAgainstLedger(cmd *cobra.Command, items []exchange.CatalogueItem) erro
 		return err
 	}
 	noteLimits(cmd, governance.ItemsNearLimits(items))
-	return noteBreakage(cmd, s, impact.Catalogue(holder, items))
+	return snapshot.NoteBreakage(cmd, s, impact.Catalogue(holder, items))
 }
 
 func newCatalogueList() *cobra.Command {
@@ -269,8 +269,7 @@ func cited(b exchange.LegalBasis) string {
 }
 
 func newCatalogueSnapshot() *cobra.Command {
-	return newSnapshot("Export a snapshot for offline catalogue review", "catalogue",
-		admin.SnapshotQuery{Catalogue: true})
+	return snapshot.ExportCommand("Export a snapshot for offline catalogue review", "catalogue")
 }
 
 func newCatalogueReview() *cobra.Command {
@@ -352,5 +351,5 @@ func noteCatalogueBreakage(cmd *cobra.Command, cfg host.Config, items []exchange
 		return err
 	}
 	noteLimits(cmd, governance.ItemsNearLimits(items))
-	return noteBreakage(cmd, s, impact.Catalogue(cfg.Department, items))
+	return snapshot.NoteBreakage(cmd, s, impact.Catalogue(cfg.Department, items))
 }

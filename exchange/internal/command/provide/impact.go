@@ -14,25 +14,6 @@ import (
 	"xinqiao/policy"
 )
 
-// noteBreakage lists what a change would break, before it is signed or published.
-func noteBreakage(cmd *cobra.Command, s governance.Snapshot, check impact.Check) error {
-	if s.Uses == nil {
-		cli.Notef(cmd,
-			"What this would break was not checked: that needs a running node, or a new snapshot from one.\n")
-		return nil
-	}
-	texts := s.Describe(impact.Breaks(slices.Concat(s.Uses, s.Endpoints), check))
-	if len(texts) == 0 {
-		return nil
-	}
-	cli.Notef(cmd, "!! WARNING: this change would break the following:\n")
-	language := cli.LocaleOf(cmd).Language() // that of the other notes
-	for _, text := range texts {
-		cli.Notef(cmd, "!! %s\n", cli.Visible(text.In(language)))
-	}
-	return nil
-}
-
 // noteMissingRules warns that a grant is of no use yet. The grant is made, so a failed check is only noted.
 func noteMissingRules(cmd *cobra.Command, share governance.ShareInfo) {
 	s, err := snapshot.Part(cmd, admin.SnapshotQuery{Rules: true, Uses: true})

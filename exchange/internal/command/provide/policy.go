@@ -282,7 +282,7 @@ func previewBaseline(cmd *cobra.Command, s governance.Snapshot, content []byte) 
 	}
 	files, _ := rule.DecodeBundle(content) // it has just been parsed
 	noteLimits(cmd, governance.NearLimits(files))
-	return noteBreakage(cmd, s, impact.Baseline(book.Baseline))
+	return snapshot.NoteBreakage(cmd, s, impact.Baseline(book.Baseline))
 }
 
 func newPolicyProfile() *cobra.Command {

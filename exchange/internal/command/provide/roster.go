@@ -87,7 +87,7 @@ roster.tickets, which contains the names, to the second signer and the node too.
 			showVersion(cmd, cmd.OutOrStdout(), next.Signing)
 			printRosterChange(cmd, cmd.OutOrStdout(), next.Change)
 			noteLimits(cmd, governance.NearLimits(next.Files))
-			if err := noteBreakage(cmd, s, impact.Roster(cfg.Department, next.Staffed)); err != nil {
+			if err := snapshot.NoteBreakage(cmd, s, impact.Roster(cfg.Department, next.Staffed)); err != nil {
 				return err
 			}
 			for _, p := range next.Change.Added {

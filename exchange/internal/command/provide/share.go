@@ -33,9 +33,10 @@ and purposes to the requester. The provider's rules still decide each access.
 
 Each step is recorded in the ledger and sets the next deadline in working days. The sharing
 authority signs its steps offline (--standing, --keyring, --out) for submission with xinqiao
-member submit.`,
+authority submit.`,
 	}
-	cmd.AddCommand(newShareList(), newShareShow(), newShareSnapshot())
+	cmd.AddCommand(newShareList(), newShareShow(),
+		snapshot.ExportCommand("Export a snapshot for handling share requests offline", "share"))
 	for _, s := range shareSteps() {
 		cmd.AddCommand(newShareStep(s))
 	}
@@ -49,29 +50,6 @@ func listShares(cmd *cobra.Command) ([]governance.ShareInfo, error) {
 		return nil, err
 	}
 	return s.Shares.Shares(cli.Now(cmd))
-}
-
-func newShareSnapshot() *cobra.Command {
-	return newSnapshot("Export a snapshot for handling share requests offline", "share",
-		admin.SnapshotQuery{Shares: true})
-}
-
-// newSnapshot returns the command, under another, that prints a part of the snapshot.
-func newSnapshot(short, under string, part admin.SnapshotQuery) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:     "standing --config FILE",
-		Short:   short,
-		Example: "  xinqiao " + under + " standing --config node.yaml > standing.json",
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			b, err := cli.Call(cmd, admin.Snapshot().Raw(), part)
-			if err != nil {
-				return err
-			}
-			return cli.WriteRaw(cmd, b)
-		},
-	}
-	cli.RequiredString(cmd, new(string), "config", "configuration file of the running node")
-	return cmd
 }
 
 func newShareList() *cobra.Command {

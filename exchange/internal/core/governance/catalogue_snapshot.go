@@ -84,6 +84,13 @@ func (r SnapshotReviews) replace(next catalogue.Review) (ledger.FactChange, erro
 	return c, err
 }
 
+// DropWithdrawnItems removes the items of withdrawn members from the catalogue. An inbox has them only because they can
+// still move to a successor.
+func (s Snapshot) DropWithdrawnItems() {
+	withdrawn := func(e CatalogueEntry) bool { return !s.Member(e.Holder).Active }
+	s.Catalogue.Items = slices.DeleteFunc(s.Catalogue.Items, withdrawn)
+}
+
 // FindRivals fills in the entries' Rivals. Whoever reads the snapshot does that, and believes no
 // node about it. Only items in force are compared: what the authority has taken out is settled.
 func (c *CatalogueSnapshot) FindRivals() {

@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/core/overview"
+	"xinqiao/exchange/internal/core/renewal"
 	"xinqiao/exchange/internal/node/host"
 )
 
@@ -76,6 +77,16 @@ func (n Node) Submit(ctx context.Context, order []byte) ([]admin.Ordered, error)
 		return cli.CallNode(ctx, *n.Config, admin.SubmitOrder(), order)
 	}
 	return send[[]admin.Ordered](ctx, n.api, "/api/v1/bureau/changes", order)
+}
+
+// Deliver has the node take the reply to a renewal request to its department.
+func (n Node) Deliver(ctx context.Context, reply []byte) (renewal.Outcome, error) {
+	if n.Config != nil {
+		done, err := cli.CallNode(ctx, *n.Config, admin.DeliverRenewal(), reply)
+		return done.Outcome, err
+	}
+	done, err := send[admin.Delivered](ctx, n.api, "/api/v1/bureau/replies", reply)
+	return done.Outcome, err
 }
 
 // send posts a file to a route of the API, or reads the route if file is nil.

@@ -2,7 +2,6 @@ package snapshot
 
 import (
 	"errors"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -59,9 +58,15 @@ func ChangeFlags(cmd *cobra.Command) {
 // OptionalChangeFlags adds the flags where there is another way than an order.
 func OptionalChangeFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.String("standing", "", "governance snapshot file (xinqiao member list -o json)")
+	flags.String("standing", "", "inbox or other governance snapshot (xinqiao authority fetch)")
 	AuthorityKeyFlags(cmd)
-	flags.String("out", "", "output file for the signed change")
+	OutFlags(cmd)
+}
+
+// OutFlags adds the flags that say where signed changes go, and -o.
+func OutFlags(cmd *cobra.Command) {
+	cmd.Flags().String("out", "", "output file for the signed change")
+	cmd.Flags().Bool("append", false, "keep the unsubmitted changes in that file, and add to them")
 	cli.OutputFlag(cmd)
 }
 
@@ -69,15 +74,17 @@ func OptionalChangeFlags(cmd *cobra.Command) {
 func SignChange(cmd *cobra.Command, s governance.Snapshot, changes ...ledger.FactChange) error {
 	out := cli.Flag(cmd, "out")
 	order, err := SignedChange(cmd, s, changes...)
-	if err == nil {
-		err = os.WriteFile(out, order, 0o600)
-	}
 	if err != nil {
 		return err
 	}
-	cli.Notef(cmd,
-		"Wrote %s. Next, at any node, before the authority signs anything else: "+
-			"xinqiao member submit --config node.yaml %s\n", out, out)
+	s, err = s.After(gm.Emmansun(), order)
+	if err != nil {
+		return err
+	}
+	if err := WriteOutbox(cmd, out, s); err != nil {
+		return err
+	}
+	NoteNext(cmd, out)
 	return ShowChange(cmd, changes)
 }
 
@@ -114,10 +121,26 @@ func SignedChange(cmd *cobra.Command, s governance.Snapshot, changes ...ledger.F
 	if err != nil {
 		return nil, err
 	}
-	engine := gm.Emmansun()
-	if err := s.Proven(engine, OwnKeys(cmd, authority, s), changes); err != nil {
-		return nil, cli.Hint(err,
+	defer authority.Close()
+	return SignProven(cmd, s, authority, changes...)
+}
+
+// SignProven is SignedChange with an open keyring.
+func SignProven(cmd *cobra.Command, s governance.Snapshot, keys *keyring.Keyring,
+	changes ...ledger.FactChange) ([]byte, error) {
+	if err := CheckProven(cmd, s, keys, changes...); err != nil {
+		return nil, err
+	}
+	order, err := SignOrder(s, keys, cli.Now(cmd), changes...)
+	return order, cli.Advise(err, cli.On(governance.ErrChangedTwice, cli.ExitFailed,
+		"submit the outbox and fetch a new snapshot first; or delete the outbox, and sign everything again"))
+}
+
+// CheckProven refuses changes that build on what the authority has not signed.
+func CheckProven(cmd *cobra.Command, s governance.Snapshot, keys *keyring.Keyring, changes ...ledger.FactChange) error {
+	if err := s.Proven(gm.Emmansun(), OwnKeys(cmd, keys, s), changes); err != nil {
+		return cli.Hint(err,
 			"take a new snapshot from another department's node, and check that the keyring is the sharing authority's")
 	}
-	return SignOrder(s, authority, cli.Now(cmd), changes...)
+	return nil
 }

@@ -3,9 +3,11 @@ package snapshot
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"io/fs"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,6 +18,7 @@ import (
 	"xinqiao/exchange/internal/command/internal/fileio"
 	"xinqiao/exchange/internal/command/internal/pki"
 	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/core/impact"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/policy/rule"
 )
@@ -32,8 +35,9 @@ func Catalogue(cmd *cobra.Command) (governance.Snapshot, error) {
 	case err != nil:
 	case s.Catalogue == nil:
 		err = cli.Hint(errors.New("the snapshot contains no catalogue"),
-			"create it with xinqiao catalogue standing --config node.yaml")
+			"create it with xinqiao authority fetch")
 	default:
+		s.DropWithdrawnItems()
 		s.Catalogue.FindRivals()
 	}
 	return s, err
@@ -104,7 +108,7 @@ func initialSnapshot(cfg host.Config) (governance.Snapshot, error) {
 // Flags adds the choice between --config and --standing, and -o.
 func Flags(cmd *cobra.Command) {
 	cli.OptionalNodeFlags(cmd)
-	cmd.Flags().String("standing", "", "read this snapshot instead of a node (xinqiao share standing)")
+	cmd.Flags().String("standing", "", "read this snapshot instead of a node (xinqiao authority fetch)")
 	cmd.MarkFlagsOneRequired("config", "standing")
 	cmd.MarkFlagsMutuallyExclusive("config", "standing")
 }
@@ -112,9 +116,46 @@ func Flags(cmd *cobra.Command) {
 // Offline reports whether --standing is set.
 func Offline(cmd *cobra.Command) bool { return cli.Flag(cmd, "standing") != "" }
 
-// Read reads the file that --standing names.
+// Read reads the file that --standing names. See ForOutput for a command that signs a change.
 func Read(cmd *cobra.Command) (governance.Snapshot, error) {
-	return decodeSnapshot(fileio.ReadTextFile(cli.Flag(cmd, "standing")))
+	in, err := ReadInbox(cmd, cli.Flag(cmd, "standing"))
+	return in.Snapshot, err
+}
+
+// ReadInbox reads an inbox. A smaller snapshot is an inbox that lacks some parts.
+func ReadInbox(cmd *cobra.Command, path string) (admin.Inbox, error) {
+	in, err := fileio.ParseFile(path, fileio.ReadTextFile, DecodeInbox)
+	if err != nil {
+		return in, err
+	}
+	in.Snapshot, err = ForOutput(cmd, in.Snapshot)
+	return in, err
+}
+
+// DecodeInbox is ReadInbox for a file's content.
+func DecodeInbox(content []byte) (in admin.Inbox, err error) {
+	if json.Unmarshal(content, &in) != nil || in.Format != governance.SnapshotFormat {
+		return in, cli.Hint(errors.New("the file is not an inbox or governance snapshot, or is damaged"),
+			"create it with xinqiao authority fetch")
+	}
+	return in, nil
+}
+
+// ExportCommand returns the command `standing` under another. Each of them prints the whole inbox.
+func ExportCommand(short, under string) *cobra.Command {
+	return cli.New(&cobra.Command{
+		Use:     "standing --config FILE",
+		Short:   short,
+		Long:    "Print the same file that xinqiao authority fetch writes.",
+		Example: "  xinqiao " + under + " standing --config node.yaml > standing.json",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			b, err := cli.Call(cmd, admin.FetchInbox().Raw(), admin.None{})
+			if err != nil {
+				return err
+			}
+			return cli.WriteRaw(cmd, b)
+		},
+	}, cli.ConfigFlag)
 }
 
 func decodeSnapshot(content []byte, err error) (governance.Snapshot, error) {
@@ -137,7 +178,26 @@ func Shares(cmd *cobra.Command) (governance.Snapshot, error) {
 	s, err := Part(cmd, admin.SnapshotQuery{Shares: true})
 	if err == nil && s.Shares == nil {
 		err = cli.Hint(errors.New("the snapshot contains no share requests"),
-			"create it with xinqiao share standing --config node.yaml")
+			"create it with xinqiao authority fetch")
 	}
 	return s, err
+}
+
+// NoteBreakage lists what a change would break, before it is signed or published.
+func NoteBreakage(cmd *cobra.Command, s governance.Snapshot, check impact.Check) error {
+	if s.Uses == nil {
+		cli.Notef(cmd,
+			"What this would break was not checked: that needs a running node, or a new snapshot from one.\n")
+		return nil
+	}
+	texts := s.Describe(impact.Breaks(slices.Concat(s.Uses, s.Endpoints), check))
+	if len(texts) == 0 {
+		return nil
+	}
+	cli.Notef(cmd, "!! WARNING: this change would break the following:\n")
+	language := cli.LocaleOf(cmd).Language() // that of the other notes
+	for _, text := range texts {
+		cli.Notef(cmd, "!! %s\n", cli.Visible(text.In(language)))
+	}
+	return nil
 }
