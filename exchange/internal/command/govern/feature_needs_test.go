@@ -6,14 +6,15 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/ledger"
 )
 
-func needsOf(t *testing.T, snapshot string, feature ledger.Feature) string {
+func needsOf(t *testing.T, fields string, feature ledger.Feature) string {
 	t.Helper()
-	content := []byte(`{"format": "` + governance.SnapshotFormat + `"` + snapshot + "}")
-	s, err := governance.ReadSnapshot(content)
+	content := []byte(`{"format": "` + governance.SnapshotFormat + `"` + fields + "}")
+	s, err := snapshot.DecodeInbox(content)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -23,7 +24,7 @@ func needsOf(t *testing.T, snapshot string, feature ledger.Feature) string {
 	var out strings.Builder
 	cmd := new(cobra.Command)
 	cmd.SetErr(&out)
-	printRequiredUpgrades(cmd, hostVersions(cmd, s, versionsIn(content)), []ledger.FactChange{feature.Enable()})
+	printRequiredUpgrades(cmd, hostVersions(cmd, s.Snapshot, s.Versions), []ledger.FactChange{feature.Enable()})
 	return out.String()
 }
 
