@@ -6,6 +6,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/core/renewal"
 	"xinqiao/exchange/internal/supply/source/quality"
 	"xinqiao/ledger/archive"
 	"xinqiao/policy/authority"
@@ -37,6 +38,11 @@ func Status() Operation[None, ClusterStatus] {
 // Renew reloads the keyring and certificates. With true, earlier certificates are no longer trusted.
 func Renew() Operation[bool, Renewed] {
 	return declare[Renewed]("/certificates", SocketUser, param[bool]("forget"))
+}
+
+// InstallRenewal installs the sharing authority's reply to this department's request for new certificates.
+func InstallRenewal() Operation[[]byte, renewal.Outcome] {
+	return declare[renewal.Outcome]("/certificates/reply", SocketUser, rawBody(renewal.MaxSize))
 }
 
 // ListSystems lists the systems that may call the API.

@@ -22,6 +22,7 @@ import (
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/node/metrics"
 	"xinqiao/exchange/internal/node/query"
+	"xinqiao/exchange/internal/node/renew"
 	"xinqiao/exchange/internal/node/rollback"
 	"xinqiao/exchange/internal/node/service"
 	"xinqiao/exchange/internal/node/sources"
@@ -103,6 +104,7 @@ func start(ctx context.Context, cfg host.Config, o host.Options, role standby.Ro
 	unlock := func() {}
 	defer func() { unlock() }()
 	err := runSteps([]step{
+		{"renewal", func() error { return renew.Resume(ctx, cfg) }},
 		{"identity", n.host.OpenIdentity},
 		{"lock", func() (err error) { // after the keys, so that a key agent that hangs does not hold up doctor
 			unlock, err = host.Lock(ctx, cfg, n.host.Log)

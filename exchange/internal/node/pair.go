@@ -9,10 +9,12 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/core/renewal"
 	"xinqiao/exchange/internal/node/assemble"
 	"xinqiao/exchange/internal/node/expiry"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/node/metrics"
+	"xinqiao/exchange/internal/node/renew"
 	"xinqiao/exchange/internal/node/standby"
 	"xinqiao/exchange/internal/node/status"
 	"xinqiao/exchange/internal/server"
@@ -159,6 +161,9 @@ func (p *pair) passiveAdmin() *admin.Server {
 	s.RefuseOthers(p.elsewhere)
 	admin.Renew().Handle(s, func(ctx context.Context, _ admin.Principal, forget bool) (admin.Renewed, error) {
 		return p.node.host.Renew(ctx, forget)
+	})
+	admin.InstallRenewal().Handle(s, func(ctx context.Context, _ admin.Principal, reply []byte) (renewal.Outcome, error) {
+		return renew.Installer{Host: p.node.host, Cluster: c}.Install(ctx, reply)
 	})
 	admin.ListFeatures().Handle(s, assemble.NoInput(c.Features))
 	admin.SubmitOrder().Handle(s, func(ctx context.Context, _ admin.Principal, order []byte) ([]admin.Ordered, error) {

@@ -2,6 +2,7 @@ package operate
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -86,6 +87,9 @@ func checkUnused(use keyUse, key keyring.Key) error {
 		err := exchange.Errorf("cannot retire %s: the key is in use, according to %s", key.ID, use.certified[key.ID])
 		return cli.Hint(err,
 			"first install the certificate of another key, and run xinqiao renew; see xinqiao manual operate/keys")
+	case slices.Contains(use.requested, key.Public):
+		err := exchange.Errorf("cannot retire %s: the open request asks for a certificate of this key", key.ID)
+		return cli.Hint(err, "first replace the request with xinqiao renew --request --anew")
 	case use.renewalPending:
 		err := exchange.Errorf("cannot retire %s: the ledger may still need this key of the sharing authority", key.ID)
 		return cli.Hint(err,

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/crypto/cert"
+	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/command/internal/cli"
@@ -18,6 +19,7 @@ import (
 	"xinqiao/exchange/internal/command/internal/localnode"
 	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/node/maintain"
+	"xinqiao/exchange/internal/node/renew"
 )
 
 // A keyState says whether a key is in use.
@@ -43,6 +45,8 @@ type keyUse struct {
 	authority bool
 	// renewalPending is set if a snapshot shows that the ledger does not have the authority's current certificates.
 	renewalPending bool
+	// requested has the keys of the node's open request for new certificates.
+	requested []gm.PublicKey
 }
 
 // addKeyUseFlags adds the flags with which findKeyUse can be pointed to the certificates.
@@ -127,6 +131,9 @@ func (u *keyUse) addNode(cmd *cobra.Command, config string) error {
 	}
 	if !slices.ContainsFunc(u.keys, u.hasSibling) {
 		return nil
+	}
+	if p, _ := renew.Read(cfg); p != nil { // doctor reports a damaged file
+		u.requested = []gm.PublicKey{p.Request.Sign.Key, p.Request.Enc.Key}
 	}
 	// Between the installation of new certificates and xinqiao renew, the old keys are still in force.
 	inForce, err := maintain.KeysInForce(cmd.Context(), cfg, localnode.Stopped(cmd.Context()))

@@ -124,8 +124,8 @@ func (f *standbyFlags) warn(cmd *cobra.Command, cfg host.Config, outside []strin
 	cli.Notef(cmd, "WARNING: %s contains private keys. Transfer it securely, and leave no copy behind.\n", f.out)
 	name, _, _ := net.SplitHostPort(f.advertise.Web) // it has been checked
 	if web, err := tls.LoadX509KeyPair(cfg.Web.Cert, cfg.Web.Key); err != nil || web.Leaf.VerifyHostname(name) != nil {
-		cli.Notef(cmd, "WARNING: the HTTPS certificate does not name %s. Install one for both hosts on this host: "+
-			"xinqiao pki issue --web, then xinqiao renew.\n", name)
+		cli.Notef(cmd, "WARNING: the HTTPS certificate does not name %s. Renew it on this host with "+
+			"xinqiao renew --request --host, and give that name.\n", name)
 	}
 	for _, path := range outside {
 		cli.Notef(cmd, "Copy %s to the same path on the other host: it is outside the node's directory.\n", path)

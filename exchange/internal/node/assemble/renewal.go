@@ -1,13 +1,24 @@
 package assemble
 
+import (
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/node/renew"
+)
+
 // Renewals carries renewal requests and replies between the members and the sharing authority.
 type Renewals struct {
 	Part
+	Courier renew.Courier
 }
 
 // NewRenewals wires the renewal of certificates.
-// (C: change its arguments and their call in node/domains.go as you need, and delete this line. Please give Renewals a
-// field Courier with the methods Requests and Deliver; the lead mounts them on the API and the admin socket.)
-func NewRenewals(Base) Renewals {
-	return Renewals{Part: Part{Mount: func(*Frontends) {}}}
+func NewRenewals(b Base) Renewals {
+	courier := renew.Courier{Installer: renew.Installer{Host: b.Host, Cluster: b.Cluster}}
+	return Renewals{Courier: courier, Part: Part{
+		Early: []Early{{courier.Run, "the reconciliation needs valid certificates, and this job reads no record"}},
+		Mount: func(f *Frontends) {
+			f.Peer.Renewal = courier.Answer
+			admin.InstallRenewal().Handle(f.Admin, anyCaller(courier.Install))
+		},
+	}}
 }

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"path/filepath"
@@ -32,6 +33,7 @@ const (
 	MattersName = "matters"
 	VaultName   = "vault"
 	ForksName   = "forks"
+	WebCAName   = "web-ca"
 )
 
 // ExportsFile returns the path of the notes on which exports the active host has used.
@@ -39,6 +41,17 @@ func ExportsFile(c Config) string { return filepath.Join(c.Data, "exports.json")
 
 // PendingSystemsFile returns the path of the changes of systems that are not on the ledger yet.
 func PendingSystemsFile(c Config) string { return filepath.Join(c.Data, "systems-pending") }
+
+// RenewalFile returns the path of the open renewal of the certificates. It has the next HTTPS key.
+func RenewalFile(c Config) string { return besideConfig(c, "renewal.json") }
+
+// WebCAFile returns the path of the CA that a renewed HTTPS certificate must come from.
+func WebCAFile(c Config) string { return besideConfig(c, "web-ca.pem") }
+
+// besideConfig goes by the signing certificate if a program has built c.
+func besideConfig(c Config, name string) string {
+	return filepath.Join(filepath.Dir(cmp.Or(c.file, c.SignCert)), name)
+}
 
 func issuersDir(c Config) string { return filepath.Join(filepath.Dir(c.Genesis), "issuers") }
 
@@ -87,6 +100,8 @@ func impliedFiles(c Config) []File {
 			NoBackup: ownAddresses, NoStandby: ownAddresses},
 		{Name: "joined", Path: HighWaterFile(c), Optional: true, NoBackup: ownData, NoStandby: ownData},
 		{Name: "members", Path: membersFile(c), Optional: true, Fixed: true},
+		{Name: "renewal", Path: RenewalFile(c), Optional: true, Fixed: true},
+		{Name: WebCAName, Path: WebCAFile(c), Optional: true, NoBackup: "a backup lists it with the trust file"},
 		{Name: "issuers", Path: issuersDir(c), Dir: true, Optional: true, Fixed: true},
 		{Name: MattersName, Path: governance.MattersDir(c.Rules), Dir: true, Optional: true,
 			NoBackup: "a backup has it within the rules"},

@@ -85,6 +85,10 @@ type Host struct {
 	DiskChecked bool
 	// ReplicateFiles returns once a paired standby has the configuration files as they are now.
 	ReplicateFiles func() error
+	// RequireStandby is ReplicateFiles, but fails if the department has a standby that has not got all files and keys.
+	RequireStandby func() error
+	// CredentialFiles is held while the certificates' files are replaced, and by whatever needs them to match.
+	CredentialFiles sync.Mutex
 	// ChangeVault, if set, makes each change of the vault.
 	ChangeVault vaultdir.Interceptor
 	// Manifest has the versions of the vault's records; see OpenManifest.
@@ -139,7 +143,8 @@ func New(c Config, o Options) *Host {
 	}
 	return &Host{Options: o, Config: c, OnRollback: func([]byte) {}, fatal: make(chan error, 4),
 		cosigned: make(chan struct{}, 1), Priority: priority.NewGate(), ReplicateFiles: func() error { return nil },
-		BeforeAppend: func(ledger.Entry) error { return nil }, CheckHold: func(string) error { return nil }}
+		RequireStandby: func() error { return ledger.ErrFenced },
+		BeforeAppend:   func(ledger.Entry) error { return nil }, CheckHold: func(string) error { return nil }}
 }
 
 // Close releases everything that OnClose registered, last first.

@@ -2,6 +2,7 @@ package host
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -92,6 +93,26 @@ func (h *Host) RenewalChange(v *ledger.View, forget bool) (*ledger.FactChange, e
 	return &ledger.FactChange{Type: ledger.FactCert, Key: string(h.Config.Department), Action: ledger.Set, Replaces: fact.Version, Content: content}, nil
 }
 
+// CheckRenewal returns why the ledger would not put a pair of this department's certificates in force, or nil.
+func (h *Host) CheckRenewal(pair ledger.CertPair) error {
+	held, _ := h.Ledger.AppliedCerts(h.Config.Department)
+	if held.Sign == nil {
+		return ErrNotInForce
+	}
+	if bytes.Equal(held.Sign, pair.Sign) {
+		return nil
+	}
+	sign, err := cert.Inspect(pair.Sign)
+	if err != nil {
+		return err
+	}
+	if was, err := older(&Credentials{Pair: pair, Sign: sign}, held); was || err != nil {
+		return cmp.Or(err, errors.New("the ledger has newer certificates"))
+	}
+	change := ledger.FactChange{Key: string(h.Config.Department), Content: canon.MustMarshal(held.Renew(pair))}
+	return h.checkCerts(h.Config.Department, &change, false)
+}
+
 // older reports whether what is configured was in force before what is now: a file
 // from a backup must not bring back a key that was replaced.
 func older(c *Credentials, held ledger.Certs) (bool, error) {
@@ -129,6 +150,8 @@ func (h *Host) Renew(ctx context.Context, forget bool) (admin.Renewed, error) {
 
 // ReloadCredentials is Renew without the ledger.
 func (h *Host) ReloadCredentials() error {
+	h.CredentialFiles.Lock()
+	defer h.CredentialFiles.Unlock()
 	if err := h.ID.Keys.Reload(); err != nil {
 		return fmt.Errorf("reload the keyring: %w", err)
 	}
@@ -140,7 +163,8 @@ func (h *Host) ReloadCredentials() error {
 	if err != nil {
 		return err
 	}
-	if now := h.Clock(); now.After(web.Leaf.NotAfter) {
+	// One that has expired while in use must not keep the standby from receiving the keys for its renewal.
+	if h.Clock().After(web.Leaf.NotAfter) && !web.Leaf.Equal(h.ID.Web.Load().Leaf) {
 		return fmt.Errorf("web certificate: expired at %s",
 			web.Leaf.NotAfter.UTC().Format(time.RFC3339))
 	}

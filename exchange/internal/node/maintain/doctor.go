@@ -128,6 +128,8 @@ func Reasons() []Reason {
 		ReasonQuota, ReasonSuccession, ReasonMatterMoved, ReasonPredecessor, ReasonSignersReplaced,
 		ReasonRegisterDown, ReasonBlockKey, ReasonBlockSubject, ReasonWithdrawalPending, ReasonTimestamps,
 		ReasonUncorrected, ReasonRefusedRows,
+		ReasonRenewalDamaged, ReasonRenewalUnconfirmed, ReasonRenewalUnanswered, ReasonRenewalTooOld,
+		ReasonRenewalWaits, ReasonRenewalUnfinished,
 		ReasonNoData, ReasonVotersWaiting,
 		ReasonTooOld, ReasonUpgradeMode, ReasonUpgradeData, ReasonUpgradeStep, ReasonUpgradeUnchecked}
 }
@@ -196,6 +198,7 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 		defer d.keys.Close()
 	}
 	d.certificates()
+	d.renewal()
 	d.forwardedCertificates()
 	d.ownFiles()
 	d.referencedFiles()

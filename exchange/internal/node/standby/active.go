@@ -59,10 +59,24 @@ func NewActive(h *host.Host, start RoleChange, ready func() bool, report func() 
 	h.ReplicateFiles = func() error {
 		return a.write(func() error { return nil }, func(s *session) error { return s.settle(s.sendConfig()) })
 	}
+	h.RequireStandby = a.requireStandby
 	h.ChangeVault = func(path, content string, change func() error) error {
 		return a.write(change, func(s *session) error { return s.changeVault(path, content, change) })
 	}
 	return a
+}
+
+// requireStandby is host.Host.RequireStandby.
+func (a *Active) requireStandby() error {
+	if _, signed := a.host.OtherHost(); !signed {
+		return nil
+	}
+	return a.write(notPaired, func(s *session) error {
+		if !s.paired.Load() {
+			return notPaired()
+		}
+		return s.sendConfig()
+	})
 }
 
 // Update is store.Store.Update on both hosts.

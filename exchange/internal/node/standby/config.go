@@ -190,10 +190,12 @@ func (s *session) sendConfig() error {
 	sent.mu.Lock()
 	defer sent.mu.Unlock()
 	keys := keyIDs(h)
+	h.CredentialFiles.Lock()
 	now, err := readConfig(host.ConfigFile(h.Config))
 	if err == nil {
 		err = h.CheckFiles(now.config)
 	}
+	h.CredentialFiles.Unlock()
 	if err != nil {
 		return exchange.Errorf("a node would not start with this host's configuration: %w", err)
 	}
@@ -228,6 +230,7 @@ func (c configFiles) place(path string) (host.Config, error) {
 		case err != nil, f.Unchanged:
 		case exists:
 			err = f.write(paths[name])
+		case name == host.WebCAName: // earlier releases did not copy it, so this host's may be the only one
 		default:
 			err = removeFile(paths[name])
 		}

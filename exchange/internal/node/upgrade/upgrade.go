@@ -90,6 +90,7 @@ func (m *Mode) CheckEntry(e ledger.Entry) error {
 // operations lists the admin operations that work in upgrade mode, by what they are needed for.
 const operations = `
 	/standing /inbox /orders /features /certificates /renewals` + // the sharing authority's changes, and renewals
+	` /certificates/reply` + // a renewal that comes as a file
 	` /rules /roster /roster/tags /suspensions /systems/reload /sources/reload` + // what will apply afterwards
 	` /backup /vault/repair /archive /archive/shard /archive/evidence /archive/hashes` + // keeping the data safe
 	` /standby/status /standby/switch /standby/promote` + // choosing the host that votes

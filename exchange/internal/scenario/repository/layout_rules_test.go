@@ -113,7 +113,7 @@ func doors() map[string][]string {
 			cmd/... exchange/program command/... crypto/canon/golden crypto/internal/sdf/... crypto/keyring/... demo
 			core/governance node/... scenario/nodetest supply/source/... core/event/webhook oversight/offline/...
 			scenario/... supply/vaultdir oversight/syslog ledger/archive ledger/durable ledger/index ledger/replica
-			ledger/store supply/loads`),
+			ledger/store supply/loads core/joinfile`),
 		"os/exec": packages(`
 			command/... crypto/internal/sdf crypto/keyring/sdftest demo oversight/offline scenario/...`),
 		"database/sql":                  packages(`supply/source/database/...`),
