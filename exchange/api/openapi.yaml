@@ -2822,12 +2822,12 @@ paths:
     post:
       tags: [bureau]
       operationId: bureauReply
-      summary: 送达续期答复 / Deliver the reply to a renewal request
+      summary: 送达续期批复 / Deliver the reply to a renewal request
       description: >-
         Scope `bureau`. Used by `xinqiao authority submit`. The node passes the reply to the department that asked,
         whose node checks and installs the certificates. Repeating the call is harmless.
       x-description-zh:
-        "需要权限 `bureau`，供 `xinqiao authority submit` 使用。本节点把答复转交给申请部门，由该部门的节点核验并安装证\
+        "需要权限 `bureau`，供 `xinqiao authority submit` 使用。本节点把批复转交给申请部门，由该部门的节点核验并安装证\
         书。重复调用没有影响。"
       requestBody:
         required: true
