@@ -41,6 +41,8 @@ type decision struct {
 
 	title string
 	hash  string // that the department must confirm by telephone, if any
+	// inInbox and inFile say how a renewal request has come.
+	inInbox, inFile bool
 	// examine shows what would be signed, or says why it cannot be. It sees the decisions that were signed before it.
 	examine func() (proposal, error)
 }

@@ -38,7 +38,7 @@ func (s *sitting) gatherRenewals() error {
 				cli.OneLine(cli.LocaleOf(s.cmd).Translate(err)))
 			continue
 		}
-		s.addRenewal(r, false)
+		s.renewalOf(r).inInbox = true
 	}
 	return nil
 }
@@ -46,15 +46,16 @@ func (s *sitting) gatherRenewals() error {
 func (s *sitting) addRenewalFile(file []byte) error {
 	r, err := renewal.ReadRequest(file)
 	if err == nil {
-		s.addRenewal(r, true)
+		s.renewalOf(r).inFile = true
 	}
 	return err
 }
 
-// addRenewal adds a request once. Its reply goes back the way that the request came, and as a file if it came both ways.
-func (s *sitting) addRenewal(r renewal.Request, asFile bool) {
-	if slices.ContainsFunc(s.decisions, func(d *decision) bool { return d.hash == r.Hash }) {
-		return
+// renewalOf returns the decision about a request, and adds it if it is new: a request can be both in the inbox and in
+// a file. Its reply goes back each way that it came.
+func (s *sitting) renewalOf(r renewal.Request) *decision {
+	if at := slices.IndexFunc(s.decisions, func(d *decision) bool { return d.hash == r.Hash }); at >= 0 {
+		return s.decisions[at]
 	}
 	d := &decision{Kind: kindRenewal, Department: r.Dept, hash: r.Hash,
 		title: cli.Sprintf(s.cmd, "Renew the certificates of %s", nameOf(s.cmd, s.snapshot, r.Dept))}
@@ -64,10 +65,11 @@ func (s *sitting) addRenewal(r renewal.Request, asFile bool) {
 			return err
 		}
 		s.renewed[r.Dept] = true
-		if asFile {
+		if d.inFile {
 			d.Reply = replyPath(s.dir, r.Dept)
 			s.files = append(s.files, replyFile{d.Reply, reply.File})
-		} else {
+		}
+		if d.inInbox {
 			s.replies = append(s.replies, reply)
 		}
 		return nil
@@ -86,6 +88,7 @@ func (s *sitting) addRenewal(r renewal.Request, asFile bool) {
 		return proposal{s.noteHosts(slices.Concat(r.Sign.Hosts, r.Enc.Hosts, r.WebHosts), known), sign}, nil
 	}
 	s.decisions = append(s.decisions, d)
+	return d
 }
 
 // checkRenewal returns the certificate whose key has signed a request, if that key may renew itself. The inbox could

@@ -10,10 +10,11 @@ import (
 // NewBureau wires the governance snapshots, and the sharing authority's inbox and outbox.
 func NewBureau(b Base, cases Casework, renewals Renewals) Part {
 	service := &bureau.Service{Cluster: b.Cluster, Publisher: b.Publisher, CountOpenCases: cases.Cases.CountOpen,
-		Log: b.Host.Log}
+		Courier: renewals.Courier, Log: b.Host.Log}
 	return Part{Mount: func(f *Frontends) {
 		admin.Snapshot().Handle(f.Admin, anyCaller(service.Snapshot))
 		admin.FetchInbox().Handle(f.Admin, NoInput(service.Inbox))
+		admin.DeliverRenewal().Handle(f.Admin, anyCaller(service.Deliver))
 		f.API.Bureau = bureauAPI{service}
 	}}
 }
@@ -27,4 +28,6 @@ func (b bureauAPI) Submit(ctx context.Context, order []byte) (any, error) {
 	return b.Cluster.Submit(ctx, order)
 }
 
-func (b bureauAPI) Deliver(ctx context.Context, reply []byte) (any, error) { return nil, nil }
+func (b bureauAPI) Deliver(ctx context.Context, reply []byte) (any, error) {
+	return b.Service.Deliver(ctx, reply)
+}

@@ -1,5 +1,5 @@
-// Package bureau gives the sharing authority what it needs to sign offline: governance snapshots, and the inbox with
-// everything that waits for it. The authority trusts none of it, and checks whatever it builds on.
+// Package bureau gives the sharing authority what it needs to sign offline, and delivers its replies. The authority
+// trusts neither a snapshot nor an inbox, and checks whatever it builds on.
 package bureau
 
 import (
@@ -12,12 +12,14 @@ import (
 	"xinqiao/exchange/internal/core/impact"
 	"xinqiao/exchange/internal/node/cluster"
 	"xinqiao/exchange/internal/node/editing/publish"
+	"xinqiao/exchange/internal/node/renew"
 )
 
 // A Service builds snapshots and inboxes. All its fields are required.
 type Service struct {
 	Cluster   *cluster.Cluster
 	Publisher *publish.Publisher
+	Courier   renew.Courier
 	// CountOpenCases notes in each matter's use how many of its cases are open at this node.
 	CountOpenCases func(context.Context, []impact.Use) error
 	Log            *slog.Logger
@@ -45,9 +47,16 @@ func (b *Service) Inbox(ctx context.Context) (in admin.Inbox, err error) {
 	if disabled, _ := in.EnableFeatures(); len(disabled) > 0 {
 		asking.Go(func() { in.Versions, err = b.Cluster.Features(ctx) })
 	}
+	asking.Go(func() { in.Renewals, in.Silent = b.Courier.Requests(ctx) })
 	b.addUses(ctx, &in.Snapshot, true)
 	asking.Wait()
 	return in, err
+}
+
+// Deliver takes the reply to a renewal request to its department.
+func (b *Service) Deliver(ctx context.Context, reply []byte) (admin.Delivered, error) {
+	outcome, err := b.Courier.Deliver(ctx, reply)
+	return admin.Delivered{Outcome: outcome}, err
 }
 
 // addUses adds what a change could break. It leaves that out if it cannot be read, because the snapshot is needed to

@@ -89,8 +89,8 @@ func (m *Mode) CheckEntry(e ledger.Entry) error {
 
 // operations lists the admin operations that work in upgrade mode, by what they are needed for.
 const operations = `
-	/standing /inbox /orders /features /certificates /renewals` + // the sharing authority's changes, and renewals
-	` /certificates/reply` + // a renewal that comes as a file
+	/standing /inbox /orders /features` + // the sharing authority's changes
+	` /certificates /certificates/reply /renewals` + // renewals
 	` /rules /roster /roster/tags /suspensions /systems/reload /sources/reload` + // what will apply afterwards
 	` /backup /vault/repair /archive /archive/shard /archive/evidence /archive/hashes` + // keeping the data safe
 	` /standby/status /standby/switch /standby/promote` + // choosing the host that votes
