@@ -3,6 +3,7 @@ package node_test
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/http"
 	"os"
@@ -11,6 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/goccy/go-yaml"
+
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
@@ -18,8 +21,10 @@ import (
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/demo"
 	"xinqiao/exchange/internal/demo/demodata"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/node/maintain"
 	"xinqiao/exchange/internal/scenario/nodetest"
+	"xinqiao/exchange/internal/server"
 	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
 )
@@ -213,7 +218,38 @@ func (u upgrading) enablesWithoutLostMembers(t *testing.T) {
 	if failing := u.failingChecks(t, demodata.Zhujian); !slices.Contains(failing, "upgrade") {
 		t.Errorf("with one feature missing, only these checks fail: %v", failing)
 	}
-	check(t, u.order(t, enable[last]))
+	u.enablesAsBureau(t, enable[last])
+}
+
+// enablesAsBureau adds the data bureau's system in upgrade mode, and enables a feature through the API.
+func (u upgrading) enablesAsBureau(t *testing.T, feature ledger.FactChange) {
+	const token = "the-token-of-the-data-bureau-0123456789"
+	var cfg host.Config // host.Load would make its paths absolute
+	check(t, yaml.Unmarshal(mustRead(t, u.Site(demodata.Zhujian).Config), &cfg))
+	cfg.Systems = append(cfg.Systems, host.System{Name: "bureau", Expires: cfg.Systems[0].Expires,
+		Token: fmt.Sprintf("%x", gm.Emmansun().Sum([]byte(token))), Scopes: []server.Scope{server.ScopeBureau}})
+	check(t, os.WriteFile(u.Site(demodata.Zhujian).Config, got(yaml.Marshal(cfg))(t), 0o600))
+	got(admin.ReloadSystems().Call(t.Context(), u.Admin(t, demodata.Zhujian), admin.None{}))(t)
+	call := func(method, route string, body []byte, result any) {
+		t.Helper()
+		status, response := u.Call(t, demodata.Zhujian, method, "/api/v1/bureau/"+route, "", body,
+			"Authorization", "Bearer "+token)
+		if status != http.StatusOK {
+			t.Fatalf("%s: status %d: %s", route, status, response)
+		}
+		check(t, json.Unmarshal(response, result))
+	}
+	var in admin.Inbox
+	call(http.MethodGet, "inbox", nil, &in)
+	if !in.Versions.UpgradeMode || len(in.Catalogue.Reviews) == 0 || slices.Contains(in.Silent, demodata.Minzheng) {
+		t.Errorf("the inbox has the versions %+v, and lacks the members %v", in.Versions, in.Silent)
+	}
+	order := got(in.Order(gm.Emmansun(), u.authority, u.Now(), feature))(t)
+	var entries []admin.Ordered
+	call(http.MethodPost, "changes", got(json.Marshal(map[string][]byte{"file": order}))(t), &entries)
+	if len(entries) != 1 || entries[0].Result != ledger.Committed.String() {
+		t.Errorf("the feature was not enabled: %+v", entries)
+	}
 }
 
 // wroteNothingElse checks that the members appended only what they were told to before the last feature was enabled.

@@ -77,7 +77,11 @@ func (s *simulation) submitOrder(snapshot governance.Snapshot, changes ...ledger
 	keys := s.keysOf("authority", "")
 	check(snapshot.Proven(gm.Emmansun(), keys.SignKeys(), changes))
 	order := must(snapshot.Order(gm.Emmansun(), keys, s.Now(), changes...))
-	for _, entry := range must(call(s.town, centre, admin.SubmitOrder, order)) {
+	entries := asBureau[[]admin.Ordered](s, "changes", order)
+	if again := must(call(s.town, centre, admin.SubmitOrder, order)); !slices.Equal(again, entries) {
+		s.violate(recorded, "a change that is submitted twice has two results", again)
+	}
+	for _, entry := range entries {
 		if entry.Result != "committed" {
 			check(fmt.Errorf("the authority's change is %+v", entry))
 		}

@@ -21,6 +21,7 @@ import (
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node/host"
+	"xinqiao/exchange/internal/server"
 	"xinqiao/exchange/internal/supply/source"
 	"xinqiao/exchange/internal/supply/source/department"
 	"xinqiao/exchange/internal/supply/source/export"
@@ -265,6 +266,10 @@ func (s *simulation) writeConfig(dept string) {
 	partner.Token = hashOf(s.tokens[dept][len(s.tokens[dept])-1])
 	partner.Endpoints = nil
 	c.Systems = []host.System{c.Systems[0], partner}
+	if dept == centre {
+		c.Systems = append(c.Systems, host.System{Name: "bureau", Token: hashOf(bureauToken),
+			Expires: partner.Expires, Scopes: []server.Scope{server.ScopeBureau}})
+	}
 	if dept == requester {
 		c.Systems[0].Endpoints = s.endpoints()
 	}

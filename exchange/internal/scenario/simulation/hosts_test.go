@@ -22,22 +22,40 @@ func hostActions() []action {
 		{"crash in a case", 1, (*s).crashInCase, nil},
 		{"crash in a withdrawal", 1, (*s).crashInWithdrawal, nil},
 		{"renew", 1, (*s).renew, nil},
+		{"renew by request", 1, (*s).renewByRequest, nil},
 		{"promote", 1, (*s).promote, nil},
 		{"archive", 1, (*s).archive, nil},
 	}
 }
 
 // credentials are the files that a renewal replaces.
-func credentials() []string { return []string{"keys.xq", "sign.pem", "enc.pem"} }
+func credentials() []string { return []string{"keys.xq", "sign.pem", "enc.pem", "web.pem", "web.key"} }
 
-// renew gives a department new keys and certificates. What was fetched before stays readable.
-func (s *simulation) renew(st step) {
+// renewAround has renew give a department new keys and certificates. What was fetched before stays readable.
+func (s *simulation) renewAround(st step, renew func(dept string)) {
 	st = s.aboutRegister(st, s.rand.IntN(2))
 	dept := oneOf(s.rand, requester, st.item.holder)
 	b := s.register(st, "consent", longLife)
 	s.ask(st, b)
 	s.certifyUnder(b)
 
+	renew(dept)
+	renewed := s.Identity(s.t, exchange.Dept(s.active[dept])).Credentials.Load()
+	check(s.keysOf(dept, "").Reload())
+	check(s.keysOf(dept, "").Use(renewed.Sign.Key, renewed.Enc.Key))
+	s.sync()
+	for _, r := range filter(s.responses, func(r *response) bool { return r.basis == b }) {
+		must(s.system(requester).Answer(s.ctx, r.id))
+	}
+	s.ask(st, b)
+	s.certifyUnder(b)
+	s.retryEnded(st)
+}
+
+func (s *simulation) renew(st step) { s.renewAround(st, s.replaceCertificates) }
+
+// replaceCertificates renews as a member with a licensed CA does.
+func (s *simulation) replaceCertificates(dept string) {
 	dir := filepath.Dir(s.site(dept).Config)
 	passphrase := must(os.ReadFile(filepath.Join(dir, "passphrase")))
 	keys := must(keyring.Open(filepath.Join(dir, "keys.xq"), passphrase, gm.Emmansun()))
@@ -58,15 +76,6 @@ func (s *simulation) renew(st step) {
 	if renewed := must(call(s.town, dept, admin.Renew, false)); !renewed.Changed {
 		s.violate(recorded, "the ledger lacks the new certificates", renewed)
 	}
-	check(s.keysOf(dept, "").Reload())
-	check(s.keysOf(dept, "").Use(sign, enc))
-	s.sync()
-	for _, r := range filter(s.responses, func(r *response) bool { return r.basis == b }) {
-		must(s.system(requester).Answer(s.ctx, r.id))
-	}
-	s.ask(st, b)
-	s.certifyUnder(b)
-	s.retryEnded(st)
 }
 
 // promote loses the active host after its standby. The standby has missed a request and its withdrawal.
