@@ -65,10 +65,10 @@ func (c county) connectBureau() {
 	page := manualPage(c.t, "operate/county")
 	token, _, _ := strings.Cut(strings.Split(shellBlocks(page), "# On office\n")[1], "# On ")
 	hash := c.expect(token)[:64]
-	system := regexp.MustCompile(`(?s)systems:\n(.*?)    expires`).FindStringSubmatch(page)[1]
+	system := regexp.MustCompile(`(?s)systems:\n(.*?)  expires`).FindStringSubmatch(page)[1]
 	c.save("system.yaml", strings.Replace(system, "HASH", hash, 1))
 	const config = "xinqiao-trial/witness/node.yaml"
-	c.expect(`echo "    expires: $(date -u -d '1 year' +%FT%TZ)" >> system.yaml
+	c.expect(`echo "  expires: $(date -u -d '1 year' +%FT%TZ)" >> system.yaml
 		sed -i 's/^systems: \[\]/systems:/; /^systems:/r system.yaml' ` + config + `
 		xinqiao system reload --config ` + config)
 	address := regexp.MustCompile(`(?m)^  web: "?([0-9.:]+)`).FindStringSubmatch(c.read(config))[1]

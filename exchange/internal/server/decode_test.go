@@ -22,6 +22,7 @@ import (
 func requestTypes() map[string]any {
 	return map[string]any{
 		"exchanges": api.Question{}, "watches": api.Question{}, "changes": exchange.ChangeReport{},
+		"bureau/changes": server.BureauFile{}, "bureau/replies": server.BureauFile{},
 		"cases": api.Application{}, "cases/plan": api.Plan{}, "cases/search": cases.Lookup{},
 		"cases/{id}/updates": cases.Update{}, "cases/{id}/withdrawal": cases.Withdrawal{},
 		"cases/{id}/progress": cases.Report{}, "cases/{id}/closing": cases.Closing{},

@@ -18,3 +18,6 @@ func RouteList() []string {
 
 // Unverified is how a refusal of a signature leaves the API.
 func Unverified(err error) *exchange.Error { return unverified(err) }
+
+// BureauFile is the body of the data bureau's requests.
+type BureauFile = bureauFile

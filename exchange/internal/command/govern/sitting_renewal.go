@@ -12,7 +12,6 @@ import (
 	"xinqiao/exchange/internal/command/internal/snapshot"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/core/renewal"
-	"xinqiao/ledger"
 )
 
 // A replyFile is the reply to a renewal request that came as a file.
@@ -107,10 +106,8 @@ func (s *sitting) checkRenewal(r renewal.Request) (present cert.Identity, err er
 	if err != nil {
 		return present, err
 	}
-	if !s.snapshot.Changes(ledger.FactMember, string(r.Dept)) { // otherwise the authority has just signed it
-		if err := snapshot.CheckProven(s.cmd, s.snapshot, s.keys, m.Become(m.Member)); err != nil {
-			return present, err
-		}
+	if err := snapshot.CheckProven(s.cmd, s.snapshot, s.keys, m.Become(m.Member)); err != nil { // for its addresses
+		return present, err
 	}
 	if err := r.Verify(s.snapshot.Origin, m.SignCert, now); err != nil {
 		return present, err

@@ -121,6 +121,9 @@ var ErrUnproven = errors.New("the snapshot contains member data that the authori
 // succession has moved.
 func (s Snapshot) Proven(e gm.Engine, keys []gm.PublicKey, changes []ledger.FactChange) error {
 	for _, c := range changes {
+		if s.Changes(c.Type, c.Key) { // the authority has just signed it, and Order refuses to change it again
+			continue
+		}
 		if told, builds := s.movedSoFar(c); builds && !s.signedBefore(e, keys, c, told) {
 			return fmt.Errorf("%w: %s", ErrUnproven, c.Key)
 		}
@@ -237,7 +240,7 @@ func (s Snapshot) NewBaseline(text []byte) (ledger.FactChange, error) {
 }
 
 // ErrChangedTwice reports a second change of the same fact in one outbox.
-var ErrChangedTwice = errors.New("the outbox already changes this")
+var ErrChangedTwice = exchange.Errorf("the outbox already changes this")
 
 // Order signs the authority's next frame: all of changes or, when another frame of
 // the authority comes first, none. The parts of a large baseline follow the frame: see SplitOrder.
@@ -253,7 +256,7 @@ func (s Snapshot) Order(e gm.Engine, key ledger.Signer, now time.Time, changes .
 	var entries, attached [][]byte
 	for _, change := range changes {
 		if s.Changes(change.Type, change.Key) {
-			return nil, fmt.Errorf("%w: %s %s", ErrChangedTwice, change.Type, change.Key)
+			return nil, exchange.Errorf("%w: %s %s", ErrChangedTwice, change.Type, change.Key)
 		}
 		change, own := splitBaseline(e, change)
 		attached = append(attached, own...)

@@ -17,7 +17,12 @@ import (
 
 // ReadOutbox reads a file with one or more signed changes.
 func ReadOutbox(path string) (governance.Outbox, error) {
-	return fileio.ParseFile(path, readOutboxFile, governance.ReadOutbox)
+	box, err := fileio.ParseFile(path, readOutboxFile, governance.ReadOutbox)
+	if errors.Is(err, governance.ErrOrder) {
+		err = exchange.Errorf("%s is not a change signed by the sharing authority: "+
+			"the file is of another kind, or damaged", path)
+	}
+	return box, err
 }
 
 func readOutboxFile(path string) ([]byte, error) {
@@ -36,7 +41,7 @@ func Unsubmitted(path string, s governance.Snapshot) (governance.Outbox, error) 
 	if errors.Is(err, fs.ErrNotExist) || err == nil && (info.Size() == 0 || !info.Mode().IsRegular()) {
 		return governance.Outbox{}, nil
 	}
-	box, err := ReadOutbox(path)
+	box, err := fileio.ParseFile(path, readOutboxFile, governance.ReadOutbox)
 	if err == nil {
 		box, err = s.Unsubmitted(box)
 	}
