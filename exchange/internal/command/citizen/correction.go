@@ -40,7 +40,7 @@ correction show for the subject and value.
 
 With --withheld, list the fields that this department has reported as corrected, but that have not
 changed in its source. That list names the subjects, so the read is recorded in the ledger first.`,
-		Example: "  xinqiao correction list --config node.yaml\n  xinqiao correction list --standing standing.json --late",
+		Example: "  xinqiao correction list --config node.yaml\n  xinqiao correction list --standing inbox.json --late",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if withheld {
 				return listWithheld(cmd)

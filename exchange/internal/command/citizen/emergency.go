@@ -65,7 +65,7 @@ The sharing authority signs its review offline (--standing, --keyring, --out) fo
 submit. It can overrule a department, and only it can lift the suspension after an unjustified
 access.`,
 		Example: `  xinqiao emergency review 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 justified --text "file 120-1 seen, two fields read" --config node.yaml
-  xinqiao emergency review 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 lifted --text "staff trained, No. 12" --standing standing.json --keyring authority/keys.xq --out order.xq`,
+  xinqiao emergency review 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 lifted --text "staff trained, No. 12" --standing inbox.json --keyring authority/keys.xq --out outbox.json`,
 		Args: cli.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			act.Emergency, act.Verdict = args[0], authority.Verdict(args[1])

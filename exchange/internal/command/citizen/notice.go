@@ -48,7 +48,7 @@ func newNoticeDenied() *cobra.Command {
 		Long: `List consents that their subjects deny giving, which indicates forgery or mistaken identity at the
 registering department. OF ALL compares the denials with all confirmations requested for that
 department. The sharing authority can run this offline with --standing (xinqiao share standing).`,
-		Example: "  xinqiao notice denied --standing standing.json",
+		Example: "  xinqiao notice denied --standing inbox.json",
 		RunE: cli.With(snapshot.Shares, func(cmd *cobra.Command, s governance.Snapshot, _ []string) error {
 			denied := cli.Filter(s.Answers, func(a governance.ConsentAnswer) bool {
 				return a.Said == exchange.Disowned

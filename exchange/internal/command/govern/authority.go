@@ -38,7 +38,7 @@ func newAuthorityRenew() *cobra.Command {
 under a new root (xinqiao pki init --replaces) also move the exchange to that root. The genesis and
 trust files stay valid. Keep the old keys in the keyring: they open older access details.`,
 		Example: `  xinqiao authority renew --sign-cert authority/sign.pem --enc-cert authority/enc.pem \
-    --standing standing.json --keyring authority/keys.xq --out order.xq`,
+    --standing inbox.json --keyring authority/keys.xq --out outbox.json`,
 		RunE: cli.With(snapshot.Read, func(cmd *cobra.Command, s governance.Snapshot, _ []string) error {
 			changes, err := f.renewal(cmd, s)
 			if err != nil {

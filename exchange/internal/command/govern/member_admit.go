@@ -33,7 +33,7 @@ issues its certificates, signs its membership and writes the reply file for xinq
 With --standing, it works offline and adds the signed change to order.xq, beside the reply. With
 --config, it reads the snapshot from a running node on this machine and submits the change there.
 To admit several departments at once, use xinqiao authority sign.`,
-		Example: "  xinqiao member admit renshe.request --ca ca --keyring authority/keys.xq --standing standing.json",
+		Example: "  xinqiao member admit renshe.request --ca ca --keyring authority/keys.xq --standing inbox.json",
 		Args:    cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return pki.Advise(f.run(cmd, args[0]))

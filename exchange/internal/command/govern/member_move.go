@@ -32,7 +32,7 @@ The command lists what moves, and the grants and matters that depend on it. With
 signs nothing. Once the change is recorded, the old department releases nothing new of the items
 and plans no new case of the matters. The successor continues with xinqiao member inherit.`,
 		Example: `  xinqiao member move minzheng --to renshe --item civil/marriage-record --document 编办〔2027〕3号 \
-    --standing standing.json --keyring authority/keys.xq --out order.xq`,
+    --standing inbox.json --keyring authority/keys.xq --out outbox.json`,
 		Args: cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return f.run(cmd, args[0]) },
 	}, snapshot.OptionalChangeFlags)

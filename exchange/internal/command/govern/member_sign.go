@@ -45,9 +45,9 @@ new vote, wait until xinqiao member list shows it, then remove the old vote.
 To admit a withdrawn department again, use --readmit and give every setting. Check your own
 records first: a dishonest node could report a department as withdrawn to get different
 administrators approved.`,
-		Example: `  xinqiao member set renshe --vote --standing standing.json --keyring authority/keys.xq --out order.xq
+		Example: `  xinqiao member set renshe --vote --standing inbox.json --keyring authority/keys.xq --out outbox.json
   xinqiao member set renshe --name 人社局 --name-en "Human Resources" --uscc 11330100MB1234567X --raft 10.1.0.7:17403 --peer 10.1.0.7:17404 \
-    --administrators renshe/administrators.yaml --sign-cert renshe/sign.pem --enc-cert renshe/enc.pem --standing standing.json --keyring authority/keys.xq --out order.xq`,
+    --administrators renshe/administrators.yaml --sign-cert renshe/sign.pem --enc-cert renshe/enc.pem --standing inbox.json --keyring authority/keys.xq --out outbox.json`,
 		Args: cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return f.run(cmd, args[0]) },
 	}, snapshot.ChangeFlags)
@@ -281,7 +281,7 @@ the grants, matters and endpoints that stop working. Without --keyring, it signs
 
 --certificates withdraws only its certificates, for example after key theft. It cannot exchange
 data until the authority sets new ones with xinqiao member set.`,
-		Example: "  xinqiao member withdraw renshe --certificates --standing standing.json --keyring authority/keys.xq --out order.xq",
+		Example: "  xinqiao member withdraw renshe --certificates --standing inbox.json --keyring authority/keys.xq --out outbox.json",
 		Args:    cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			s, was, err := snapshot.Department(cmd, args[0])
@@ -328,7 +328,7 @@ voter. The other members still replicate and verify the whole ledger.
 Keep the nodes of the present witnesses running until the change is recorded: a quorum of them must
 cosign it, or the existing trust file does not verify newer evidence.`,
 		Example: `  xinqiao member witnesses gongan minzheng zhujian renshe \
-    --standing standing.json --keyring authority/keys.xq --out order.xq`,
+    --standing inbox.json --keyring authority/keys.xq --out outbox.json`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, names []string) error {
 			if all == (len(names) > 0) {

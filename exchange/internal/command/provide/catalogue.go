@@ -89,7 +89,7 @@ func newCatalogueList() *cobra.Command {
 		Use:   "list [DEPARTMENT] --config FILE",
 		Short: "List catalogue items and their status",
 		Example: `  xinqiao catalogue list --config node.yaml
-  xinqiao catalogue list minzheng --standing standing.json --late`,
+  xinqiao catalogue list minzheng --standing inbox.json --late`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: cli.With(snapshot.Catalogue, func(cmd *cobra.Command, s governance.Snapshot, args []string) error {
 			list := cli.Filter(s.Catalogue.Items, func(e governance.CatalogueEntry) bool {
@@ -284,9 +284,9 @@ another department's node.
 --object disables the current and earlier versions of an item on every node; the department must
 publish a higher version. An objection remains until it is lifted. Its reason is visible to all
 members.`,
-		Example: `  xinqiao catalogue review minzheng --standing standing.json --keyring authority/keys.xq --out order.xq
+		Example: `  xinqiao catalogue review minzheng --standing inbox.json --keyring authority/keys.xq --out outbox.json
   xinqiao catalogue review minzheng --object civil/marriage-record --text "the law cited is about something else" --article "809-14" \
-    --standing standing.json --keyring authority/keys.xq --out order.xq`,
+    --standing inbox.json --keyring authority/keys.xq --out outbox.json`,
 		Args: cli.ExactArgs(1),
 		RunE: cli.With(snapshot.Catalogue, func(cmd *cobra.Command, s governance.Snapshot, args []string) error {
 			var objections []catalogue.Objection

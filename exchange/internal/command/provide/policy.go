@@ -244,7 +244,7 @@ func newPolicyBaseline() *cobra.Command {
 calendar. The file and its examples are validated first. The command then lists the rules, grants
 and matters in the snapshot that the change would break. Only requests that use a removed term stop.
 Without --keyring and --out, this is only a preview.`,
-		Example: "  xinqiao policy baseline baseline.yaml --standing standing.json --keyring authority/keys.xq --out order.xq",
+		Example: "  xinqiao policy baseline baseline.yaml --standing inbox.json --keyring authority/keys.xq --out outbox.json",
 		Args:    cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			text, err := os.ReadFile(args[0])

@@ -58,7 +58,7 @@ func newShareList() *cobra.Command {
 		Use:   "list --config FILE",
 		Short: "List share requests and grants with their deadlines",
 		Example: `  xinqiao share list --config node.yaml
-  xinqiao share list --standing standing.json --late`,
+  xinqiao share list --standing inbox.json --late`,
 		RunE: cli.With(listShares, func(cmd *cobra.Command, all []governance.ShareInfo, _ []string) error {
 			list := cli.Filter(all, func(s governance.ShareInfo) bool {
 				return !late || s.Late > 0
