@@ -165,6 +165,26 @@ tests:
               summary_zh: "节点 minzheng:8443 已超过 26 小时没有成功备份"
               runbook: deploy/runbooks/XinqiaoBackupOld.md
 
+  - name: findings in the network are one alert for each kind, and a restart is none
+    interval: 1m
+    input_series:
+      - series: xinqiao_overview_findings{instance="a", job="xinqiao", kind="item-held"}
+        values: 2x70
+      - series: xinqiao_overview_findings{instance="b", job="xinqiao", kind="item-held"}
+        values: 2x70
+      - series: xinqiao_overview_findings{instance="a", job="xinqiao", kind="unknown"}
+        values: 12 12 0x68
+    alert_rule_test:
+      - {eval_time: 59m, alertname: XinqiaoNetworkNeedsAction}
+      - eval_time: 61m
+        alertname: XinqiaoNetworkNeedsAction
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: all-members, job: xinqiao, kind: item-held}
+            exp_annotations:
+              summary: "The network has 2 findings of the kind item-held; run xinqiao overview"
+              summary_zh: "全网有 2 项 item-held 类问题需要处理，请运行 xinqiao overview"
+              runbook: deploy/runbooks/XinqiaoNetworkNeedsAction.md
+
   - name: one node shows that a member has another version
     interval: 1m
     input_series:

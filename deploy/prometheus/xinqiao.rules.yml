@@ -195,6 +195,18 @@ groups:
           summary_zh: "节点 {{ $labels.instance }} 已超过 26 小时没有成功备份"
           runbook: deploy/runbooks/XinqiaoBackupOld.md
 
+      # For the data bureau: one node's metrics cover all members. A department that watches only itself can drop it.
+      - alert: XinqiaoNetworkNeedsAction
+        expr: max by (job, kind) (xinqiao_overview_findings) > 0
+        for: 1h
+        labels:
+          instance: all-members
+          severity: warning
+        annotations:
+          summary: "The network has {{ $value }} findings of the kind {{ $labels.kind }}; run xinqiao overview"
+          summary_zh: "全网有 {{ $value }} 项 {{ $labels.kind }} 类问题需要处理，请运行 xinqiao overview"
+          runbook: deploy/runbooks/XinqiaoNetworkNeedsAction.md
+
       # Each node reports the versions of all reachable members, its own included.
       - alert: XinqiaoVersionSkew
         expr: count without (version) (count without (member) (xinqiao_member_version_info)) > 1

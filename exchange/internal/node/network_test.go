@@ -49,6 +49,7 @@ func TestNetwork(t *testing.T) {
 		{"signed by the person", signedByThePerson},
 		{"corrections", corrections},
 		{"database out of reach", databaseOutOfReach},
+		{"overview", overviewOfAll},
 		{"service of the department", serviceOfTheDepartment},
 		{"traced to the source", tracedToTheSource},
 		{"traced while the source is down", tracedWhileTheSourceIsDown},

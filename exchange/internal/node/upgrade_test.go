@@ -49,6 +49,7 @@ func TestUpgradeMode(t *testing.T) {
 	}
 	u.refusesBusiness(t)
 	u.keepsWayOut(t)
+	u.showsOverview(t)
 	var backup bytes.Buffer
 	got(admin.Backup().Call(t.Context(), u.Admin(t, demodata.Shuiwu), admin.BackupRequest{}, &backup))(t)
 	u.Stop(t, demodata.Shuiwu)

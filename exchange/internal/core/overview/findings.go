@@ -13,8 +13,17 @@ import (
 // maxBackupAge allows for a daily backup. The alert XinqiaoBackupOld has the same value.
 const maxBackupAge = 26 * time.Hour
 
-// kindPersonCRL is the expiry of revocation lists that CAs issue daily. It needs action only in its last hour.
-const kindPersonCRL = "person-crl"
+// shortNotice returns how long before its expiry a revocation list needs action, or 0 for other kinds. The authority
+// issues its list monthly and licensed CAs issue theirs daily, so they would always expire within the period.
+func shortNotice(kind string) time.Duration {
+	switch kind {
+	case "crl":
+		return 7 * 24 * time.Hour
+	case "person-crl":
+		return time.Hour
+	}
+	return 0
+}
 
 // Kind classifies a finding. The metrics use it as a label.
 type Kind string
@@ -106,10 +115,13 @@ func (x *finder) addDated(f Finding, d Dated) {
 		x.add(f)
 		return
 	}
-	if earlier := &x.findings[i]; f.Count > earlier.Count {
+	earlier := &x.findings[i]
+	if f.Count > earlier.Count {
 		earlier.Count = f.Count
-		earlier.Names = f.Names
 		earlier.Source = f.Source
+	}
+	if f.Count == earlier.Count { // a report comes after the ledger, and its names are signed
+		earlier.Names = f.Names
 	}
 }
 
@@ -121,7 +133,8 @@ func (x *finder) addLedger(dept exchange.Dept, d Deadlines) {
 
 func (x *finder) addDeadlines(dept exchange.Dept, d Deadlines, from Source) {
 	for _, e := range d.Expiries {
-		if e.At.After(x.until) || e.Kind == kindPersonCRL && e.At.Sub(x.now) > time.Hour {
+		notice := shortNotice(e.Kind)
+		if e.At.After(x.until) || notice > 0 && e.At.Sub(x.now) > notice {
 			continue
 		}
 		f := Finding{Kind: KindExpiring, Detail: e.Kind, Member: dept, Source: from}

@@ -215,7 +215,7 @@ func (m *Member) sumUp(findings int) {
 		expiries = slices.Concat(expiries, m.Report.Expiries)
 	}
 	for _, e := range expiries {
-		if !e.Authority && e.Kind != kindPersonCRL && (m.NextExpiry.IsZero() || e.At.Before(m.NextExpiry)) {
+		if !e.Authority && shortNotice(e.Kind) == 0 && (m.NextExpiry.IsZero() || e.At.Before(m.NextExpiry)) {
 			m.NextExpiry = e.At
 		}
 	}

@@ -112,7 +112,7 @@ func (f Finding) command() string {
 	case KindItemHeld, KindItemFailing, KindItemStale, KindItemQuestions:
 		return "xinqiao source check"
 	case KindBackup:
-		return "xinqiao backup"
+		return "xinqiao backup --dir DIR"
 	case KindOverdue:
 		return overdueCommand(f.Detail, f.Actor)
 	case KindOldVersion:
@@ -152,7 +152,7 @@ func RenewalCommand(kind string) string {
 		return "systemctl restart xinqiao"
 	case "crl":
 		return "xinqiao pki revoke --refresh"
-	case kindPersonCRL:
+	case "person-crl":
 		return "xinqiao manual runbooks/XinqiaoPersonListsEnd"
 	case "administrator":
 		return "xinqiao admin apply, xinqiao member set"

@@ -78,7 +78,7 @@ func (d dates) summarise(dept exchange.Dept, authority dates, now time.Time) []o
 		case "rule", "system", "administrator", "exception", "tls-file":
 			e.Names = []string{k.name}
 		case "certificate", "authority":
-			e.Count = 0 // the text already speaks of the pair
+			e.Count = 0 // the signing and the encryption certificate count as one
 		}
 		list = append(list, e)
 	}

@@ -29,7 +29,8 @@ func (r *Reporter) readItems(ctx context.Context) ([]overview.Item, error) {
 		report, configured := loaded[l.Item]
 		item := overview.Item{Item: l.Item, State: stateOf(report), DataTime: report.AsOf.Truncate(time.Hour),
 			Questions: len(report.Profile.OpenQuestions())}
-		if !configured && !r.cfg.Sources.Attached(*l.CatalogueItem) {
+		_, licence := l.Field(exchange.ECertField) // it is in the vault, even if none is issued yet
+		if !configured && !licence && !r.cfg.Sources.Attached(*l.CatalogueItem) {
 			item.State = overview.ItemFailing
 		}
 		if item.State == overview.ItemServed && item.Questions == 0 {

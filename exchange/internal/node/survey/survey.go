@@ -4,10 +4,11 @@ package survey
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"maps"
-	"math/rand/v2"
+	"math/big"
 	"slices"
 	"sync"
 	"time"
@@ -179,15 +180,21 @@ func (s *Surveyor) isRecent(t time.Time) bool { return s.cfg.Clock().Sub(t).Abs(
 
 // Run surveys the members periodically until ctx ends. The pauses vary, so that the nodes do not all ask at once.
 func (s *Surveyor) Run(ctx context.Context) {
-	pause := s.interval()/6 + rand.N(s.interval()/3)
+	pause := s.interval()/6 + upTo(s.interval()/3)
 	for {
 		host.Sleep(ctx, pause)
 		if ctx.Err() != nil {
 			return
 		}
 		s.Overview(ctx, overview.DefaultPeriod)
-		pause = s.interval()*3/4 + rand.N(s.interval()/2)
+		pause = s.interval()*3/4 + upTo(s.interval()/2)
 	}
+}
+
+// upTo returns a random duration below limit.
+func upTo(limit time.Duration) time.Duration {
+	n, _ := rand.Int(rand.Reader, big.NewInt(int64(limit))) // the reader never fails
+	return time.Duration(n.Int64())
 }
 
 // Sample reports the totals of the latest survey. Without a recent one, every member counts as unknown.
