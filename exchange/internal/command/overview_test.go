@@ -81,6 +81,7 @@ func TestOverviewShowsPlantedFaults(t *testing.T) {
 	s.deliver(agingSubject+",已婚\n", in(-60).Add(-2*time.Hour))
 	s.write("requester/node.yaml", regexp.MustCompile(`expires: "?[\dTZ:+-]+"?`).ReplaceAllString(
 		s.read("requester/node.yaml"), "expires: "+in(20).Format(time.RFC3339)))
+	s.addEndpoint()
 	s.start(s.depts...)
 	s.ready()
 	s.write("holder/rules/marriage.yaml",
@@ -102,6 +103,7 @@ func TestOverviewShowsPlantedFaults(t *testing.T) {
 		"requester expiring grant ledger 45",
 		"holder item-stale stale report -60",
 		"holder backup never report")
+	s.requesterSees("warn holder-stale", "stale; data of "+day(in(-60))+", 60 days old")
 
 	request := s.request()
 	s.ready()
@@ -114,6 +116,7 @@ func TestOverviewShowsPlantedFaults(t *testing.T) {
 	failing := []string{"holder item-held  report", "holder calls-failing holder report",
 		"requester calls-failing requester report"}
 	s.overviewShows(failing...)
+	s.requesterSees("warn holder-not-serving", "held; data of ")
 	for _, language := range []string{"en", "zh"} {
 		out, _ := s.try("overview --config witness/node.yaml --trust trust.json --lang %s", language)
 		t.Log("\n" + out)
@@ -125,6 +128,7 @@ func TestOverviewShowsPlantedFaults(t *testing.T) {
 	// The ledger still speaks for a member that does not report, and a restart hides nothing.
 	s.stop("holder")
 	s.overviewShows("holder unknown unreachable survey", "holder expiring rule ledger 36")
+	s.requesterSees("unknown holder-unknown", "unknown; its node cannot be reached")
 	s.start("holder")
 	s.ready()
 	s.overviewShows(failing...)

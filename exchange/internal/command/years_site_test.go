@@ -149,6 +149,7 @@ func foundAgingSite(t *testing.T) *agingSite {
 	s.skew.Store(0)
 	s.run("pki init --under root --dir issuing --name 'City issuing CA'")
 	s.check(os.CopyFS(s.path("first-ca"), os.DirFS(s.path("issuing"))))
+	s.check(os.Chmod(s.path("first-ca/keys.xq"), 0o600))
 	for i, dept := range s.depts {
 		s.initNode(i, dept)
 	}

@@ -63,6 +63,7 @@ type Config struct {
 	Sharing     sharing.Sharing
 	Traffic     sharing.Traffic
 	Health      sharing.Health
+	Reports     sharing.Reports
 	Flags       oversight.Flags
 	Reviews     oversight.Reviews
 	AdminLog    web.AdminLog

@@ -17,6 +17,7 @@ const unrecorded = `/standing /features /status /systems /systems/history /sourc
 	/corrections /lapsing /disposals /notices /inquiries /archive /flags /flag /review-cases /review-case /recalls
 	/recall /restore/holds /standby/status /dead-letters /assessment /sources/loads /blocks/unanswered
 	/blocks/incomplete /cases/withdrawals /restore/missing /systems/signed /vault/check /withheld
+	/overview /holdings /inbox
 	/ledger/search /ledger/index /ledger/entry /ledger/proof /ledger/timestamp`
 
 // newAdminServer returns a server without operations that records its acts, and refuses most in upgrade mode.

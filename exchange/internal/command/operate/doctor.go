@@ -28,8 +28,9 @@ func newDoctorCommand() *cobra.Command {
 and data sources. Run it before the first start and when troubleshooting. The node may be running.
 Nothing is changed, and only requests that the node itself would make are sent.
 
-Each check reports ok, warn or fail; fixes go to standard error. The exit code is 1 if any check
-fails. Use --wait after starting a node to wait until it is healthy.
+Each check reports ok, warn, fail or, if a holder has not reported on its data, ? for unknown.
+Fixes go to standard error. The exit code is 1 if any check fails. Use --wait after starting a node
+to wait until it is healthy.
 
 Before an upgrade, run the new program's doctor beside the old node. It lists what would stop or
 needs a decision; see xinqiao manual operate/upgrade.`,

@@ -92,15 +92,16 @@ func newCatalogueList() *cobra.Command {
   xinqiao catalogue list minzheng --standing inbox.json --late`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: cli.With(snapshot.Catalogue, func(cmd *cobra.Command, s governance.Snapshot, args []string) error {
-			list := cli.Filter(s.Catalogue.Items, func(e governance.CatalogueEntry) bool {
+			entries := cli.Filter(s.Catalogue.Items, func(e governance.CatalogueEntry) bool {
 				return (len(args) == 0 || string(e.Holder) == args[0]) && (!late || e.Late > 0) &&
 					(!disputed || len(e.Rivals) > 0)
 			})
+			list := withData(cmd, entries)
 			return cli.Show(cmd, list, func(w io.Writer) {
-				cli.Header(cmd, w, "HOLDER\tITEM\tVERSION\tSHARING\tGRADE\tSOURCE\tSTATE\tREVIEW BY")
+				cli.Header(cmd, w, "HOLDER\tITEM\tVERSION\tSHARING\tGRADE\tSOURCE\tSTATE\tREVIEW BY\tDATA")
 				for _, e := range list {
 					cli.Row(w, e.Holder, cli.Visible(e.Item), e.Version, cli.Visible(e.Sharing), cli.Visible(e.Grade),
-						sourceOf(e), e.State, reviewOf(cmd, e))
+						sourceOf(e.CatalogueEntry), e.State, reviewOf(cmd, e.CatalogueEntry), e.summary(cmd))
 				}
 			})
 		}),
@@ -176,13 +177,15 @@ func newCatalogueShow() *cobra.Command {
 			if loads {
 				return showLoads(cmd, exchange.Item(args[0]))
 			}
-			list, err := findItem(cmd, args[0], "")
+			entries, err := findItem(cmd, args[0], "")
 			if err != nil {
 				return err
 			}
+			list := withData(cmd, entries)
 			return cli.Show(cmd, list, func(w io.Writer) {
 				for _, e := range list {
-					printCatalogueEntry(cmd, w, e)
+					printCatalogueEntry(cmd, w, e.CatalogueEntry)
+					cli.Printf(cmd, w, "data\t%s\n", e.details(cmd))
 				}
 			})
 		},

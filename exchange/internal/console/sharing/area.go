@@ -21,6 +21,7 @@ type Deps struct {
 	Sharing     Sharing
 	Traffic     Traffic
 	Health      Health
+	Reports     Reports
 	Rules       Rules
 	Roster      Roster
 	Staff       *staff.Directory
@@ -90,7 +91,7 @@ func Area(d Deps) *web.Area {
 		a.Submit("POST "+correctionsAddress+"/{id}", web.RoleOwner, x.show, x.answer)
 		a.Tasks(web.Approvers, x.tasks)
 	}
-	if d.Health != nil && d.Traffic != nil {
+	if d.Health != nil && d.Reports != nil && d.Traffic != nil {
 		a.Link(web.Organisation, "members.title", "/console/members", web.AnyAdministrator)
 		a.Handle("GET /console/members", web.AnyAdministrator, c.membersPage).WhileBehind = true
 	}

@@ -38,6 +38,7 @@ type catalogueRow struct {
 	Access string           // own, granted, pending, suspended or lacking
 	Fields []exchange.Field // a few; those that match the search come first
 	Hits   int              // how many of Fields match
+	Data   dataView
 }
 
 type catalogueView struct {
@@ -103,6 +104,7 @@ func (c *pages) cataloguePage(r *web.Request) error {
 	for i := range v.Rows {
 		v.Rows[i].pickFields(words)
 	}
+	c.addData(r, v.Rows)
 	r.Form.Default(q)
 	return r.Render("catalogue", v, nil)
 }
@@ -153,10 +155,12 @@ func (c *pages) catalogueItemPage(r *web.Request) error {
 	if err != nil {
 		return err
 	}
+	rows := []catalogueRow{{Item: item, Access: accessByItem(r, shares)(item)}}
+	c.addData(r, rows)
 	v := struct {
 		catalogueRow
 		Shares []shareView
-	}{catalogueRow: catalogueRow{Item: item, Access: accessByItem(r, shares)(item)}}
+	}{catalogueRow: rows[0]}
 	for _, s := range slices.Backward(shares) {
 		if s.Provider == item.Holder &&
 			slices.ContainsFunc(s.Items, func(i policy.GrantItem) bool { return i.Item == item.Item }) {

@@ -5,15 +5,14 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"net/url"
 	"slices"
-	"strings"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/console/view"
 	"xinqiao/exchange/internal/console/web"
 	"xinqiao/exchange/internal/core/audit"
-	"xinqiao/policy/rule"
+	"xinqiao/exchange/internal/core/overview"
 )
 
 // Health reports on the members' nodes. Neither method needs a quorum.
@@ -23,87 +22,64 @@ type Health interface {
 	Faulty() []audit.Member
 }
 
-const expiryHorizon = 90 * audit.Day
-
 type membersView struct {
-	audit.Exchange
-	Healthy, Unchecked, Listed, Answers int
-	Items, Provided, Received           map[exchange.Dept]int
-	Flows                               flowChart
-	Soon                                []expiryRow
-	Pager                               web.Pager
-	Incomplete                          bool // the ledger is behind or could not be read
-}
+	Members            []memberRow
+	Actions            []actionRow
+	Pager              web.Pager
+	Until              time.Time // the end of the period for expiries
+	Tolerance          int
+	Fine, Open         int // members without a problem, and all rows of Actions
+	Healthy            bool
+	Listed, Answers    int
+	Provided, Received map[exchange.Dept]int
+	Flows              flowChart
+	Incomplete         bool // the ledger is behind or could not be read
 
-type expiryRow struct {
-	audit.Expiry
-	Title, Address string // Address is empty if the node's operator renews it
-	Expired        bool
+	items itemIndex
 }
 
 // membersPage shows what it can when the ledger cannot be read: that is when members' health matters most.
 func (c *pages) membersPage(r *web.Request) error {
-	v := membersView{Exchange: c.Health.Exchange(r.Context()), Items: map[exchange.Dept]int{},
-		Provided: map[exchange.Dept]int{}, Received: map[exchange.Dept]int{}}
-	var index itemIndex
-	var flows map[audit.Pair]int
-	v.Incomplete = r.Read(r.Context(), func() (err error) {
-		if index, err = c.itemIndex(r); err == nil {
-			flows, err = c.Traffic.Flows(view.LastDays(r, view.TrendDays))
+	nodes := c.Health.Exchange(r.Context())
+	o := c.Reports.Overview(r.Context(), overview.DefaultPeriod)
+	v := membersView{Until: o.Until, Tolerance: nodes.Tolerance}
+	for _, m := range o.Members {
+		row := newMemberRow(m, nodes.Members)
+		if row.State == overview.StateFine {
+			v.Fine++
 		}
-		return err
-	}) != nil
-	for key := range index {
-		v.Items[key.holder]++
+		v.Members = append(v.Members, row)
 	}
-	for pair, n := range flows {
-		v.Provided[pair.Holder] += n
-		v.Received[pair.Requester] += n
-		v.Answers += n
-	}
-	for _, m := range v.Members {
-		switch m.Health {
-		case audit.Healthy:
-			v.Healthy++
-		case audit.Unchecked:
-			v.Unchecked++
-		}
-	}
-	v.Listed, v.Flows = len(index), newFlowChart(r, flows)
-	soon := slices.DeleteFunc(v.Expiries, func(e audit.Expiry) bool {
-		return !e.Due && (e.Kind == "person-crl" || e.Expires.Sub(r.Clock()) > expiryHorizon) // those last a day
-	})
-	soon, v.Pager = web.Paginate(r, soon)
-	for _, e := range soon {
-		v.Soon = append(v.Soon, newExpiryRow(r, e, index))
-	}
+	v.Incomplete = c.addTraffic(r, &v) != nil
+	actions := actionRows(r, o, v.items)
+	v.Open = len(actions)
+	v.Actions, v.Pager = web.Paginate(r, actions)
+	v.Healthy = o.Healthy() && v.Fine == len(v.Members) && v.Tolerance >= 0 && !v.Incomplete
 	return r.Render("members", v, nil)
 }
 
-func newExpiryRow(r *web.Request, e audit.Expiry, index itemIndex) expiryRow {
-	row := expiryRow{Expiry: e, Expired: !r.Clock().Before(e.Expires)}
-	switch e.Kind {
-	case "grant":
-		name := strings.Fields(e.Name) // holder, requester, item and purpose
-		item := itemTitle(r, index.get(exchange.Dept(name[0]), exchange.Item(name[2])))
-		row.Title = r.T("grants.heading", r.Name(exchange.Dept(name[0])), r.Name(exchange.Dept(name[1])), item) +
-			" · " + r.Purpose(exchange.Purpose(name[3]))
-		q := url.Values{"q": {item}}
-		if row.Expired {
-			q.Set("tab", "closed")
+func (c *pages) addTraffic(r *web.Request, v *membersView) error {
+	return r.Read(r.Context(), func() error {
+		index, err := c.itemIndex(r)
+		if err != nil {
+			return err
 		}
-		row.Address = "/console/grants?" + q.Encode()
-	case "rules", "restrictions", "roster":
-		row.Address = changeAddress(rule.Kind(e.Kind))
-	case "rule":
-		row.Title, row.Address = e.Name, "/console/rules"
-	case "administrator":
-		row.Title = r.T("role." + e.Name)
-	case "matters", "calendar", "https", "person-crl": // there is only one
-	default:
-		row.Title = e.Name
-	}
-	return row
+		flows, err := c.Traffic.Flows(view.LastDays(r, view.TrendDays))
+		if err != nil {
+			return err
+		}
+		v.items = index
+		v.Listed = len(index)
+		v.Flows = newFlowChart(r, flows)
+		v.Provided = map[exchange.Dept]int{}
+		v.Received = map[exchange.Dept]int{}
+		for pair, n := range flows {
+			v.Provided[pair.Holder] += n
+			v.Received[pair.Requester] += n
+			v.Answers += n
+		}
+		return nil
+	})
 }
 
 // A flowChart links holders on the left to requesters on the right. Its SVG is 100 units wide, and one unit high for

@@ -24,25 +24,15 @@ func (h Health) Faulty() bool { return h != Healthy && h != Unchecked }
 
 // A Member is a department's node.
 type Member struct {
-	Department         exchange.Dept
-	Health             Health
-	Voter              bool
-	CertificateExpires time.Time // zero if it is withdrawn
-	CertificateDue     bool
-}
-
-// An Expiry is something with an end date that this node depends on.
-type Expiry struct {
-	Kind, Name string
-	Expires    time.Time
-	Due        bool // it has expired, or is about to
+	Department exchange.Dept
+	Health     Health
+	Voter      bool
 }
 
 // Exchange is the state of all members.
 type Exchange struct {
 	Members   []Member
-	Tolerance int      // how many more nodes may fail; negative if exchanges have stopped
-	Expiries  []Expiry // earliest first
+	Tolerance int // how many more nodes may fail; negative if exchanges have stopped
 }
 
 // SyslogStatus is the state of the forwarding of audit events.

@@ -8,6 +8,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/overview"
 	"xinqiao/exchange/internal/node/expiry"
 	"xinqiao/exchange/internal/node/metrics"
 	"xinqiao/exchange/internal/node/sources"
@@ -46,6 +47,12 @@ func NewOverview(b Base, src *sources.Set, oversight Oversight, calls *metrics.D
 			}
 			return h.Peers.Report(ctx, dept, challenge)
 		}})
+	holdings := func(ctx context.Context, q admin.HoldingsQuery) (overview.Holdings, error) {
+		if q.Wait {
+			return surveyor.AwaitHoldings(ctx, q.Holders), nil
+		}
+		return surveyor.Holdings(ctx, q.Holders), nil
+	}
 	return Overview{Surveyor: surveyor, Part: Part{
 		Early: []Early{{surveyor.Run, "it only reads, and is needed most when the node is isolated or upgrading"},
 			{saveCalls, "it writes a file that is not among the records"}},
@@ -54,6 +61,8 @@ func NewOverview(b Base, src *sources.Set, oversight Oversight, calls *metrics.D
 			f.Peer.Report = reporter.Answer
 			f.API.Overview = surveyor.Collect
 			admin.Overview().Handle(f.Admin, anyCaller(surveyor.Collect))
+			admin.Holdings().Handle(f.Admin, anyCaller(holdings))
+			f.Console.Reports = surveyor
 		},
 	}}
 }

@@ -27,7 +27,7 @@ import (
 // Finding is what Doctor has found out about one thing.
 type Finding struct {
 	Check  string `json:"check"` // what was looked at, as the configuration calls it where it does
-	State  string `json:"state"` // FindingOK, FindingWarn or FindingFail
+	State  string `json:"state"` // one of the states below
 	Reason Reason `json:"reason,omitempty"`
 	Value  string `json:"value,omitempty"` // what was measured, or the error
 	// ValueKey is Value in translatable form, if it has one.
@@ -43,6 +43,8 @@ const (
 	FindingOK   = "ok"
 	FindingWarn = "warn"
 	FindingFail = "fail"
+	// FindingUnknown means that another member has not reported what the check needs.
+	FindingUnknown = "unknown"
 )
 
 // Reason is why something is not well; what to do about it follows from it.
@@ -124,7 +126,7 @@ func Reasons() []Reason {
 		ReasonAddress, ReasonRaftLog, ReasonWebhookSilent, ReasonSick, ReasonRaftPort, ReasonDNS,
 		ReasonExpiry, ReasonCertHost, ReasonWithdrawn, ReasonRejected, ReasonNoWitnesses, ReasonNoTolerance,
 		ReasonEndpointItem, ReasonEndpointRule, ReasonEndpointGrant, ReasonEndpointStaff, ReasonEndpointScope,
-		ReasonEndpointUnchecked,
+		ReasonEndpointUnchecked, ReasonHolderDown, ReasonHolderStale, ReasonHolderUnknown,
 		ReasonQuota, ReasonSuccession, ReasonMatterMoved, ReasonPredecessor, ReasonSignersReplaced,
 		ReasonRegisterDown, ReasonBlockKey, ReasonBlockSubject, ReasonWithdrawalPending, ReasonTimestamps,
 		ReasonUncorrected, ReasonRefusedRows,

@@ -6,6 +6,7 @@ import (
 	"xinqiao/exchange/internal/core/endpoint"
 	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/core/impact"
+	"xinqiao/exchange/internal/core/overview"
 	"xinqiao/exchange/internal/node/systemlog"
 )
 
@@ -20,10 +21,10 @@ const (
 )
 
 // uncheckedEndpoints reports every configured endpoint as unknown.
-func (d *doctor) uncheckedEndpoints() { d.endpoints(governance.Snapshot{}) }
+func (d *doctor) uncheckedEndpoints() { d.endpoints(governance.Snapshot{}, nil) }
 
 // endpoints reports on each endpoint in the file. The node's result counts only if it has loaded the same one.
-func (d *doctor) endpoints(s governance.Snapshot) {
+func (d *doctor) endpoints(s governance.Snapshot, holdings overview.Holdings) {
 	for _, system := range d.cfg.Systems {
 		if _, err := endpoint.NewAll(system.Endpoints); err != nil {
 			d.add("endpoint", FindingFail, ReasonConfig, "system "+system.Name+": "+err.Error())
@@ -38,7 +39,7 @@ func (d *doctor) endpoints(s governance.Snapshot) {
 			case i < 0:
 				d.add("endpoint", FindingWarn, ReasonEndpointUnchecked, id)
 			case len(s.Endpoints[i].Faults) == 0:
-				d.add("endpoint", FindingOK, "", id)
+				d.endpointData(s.Endpoints[i], holdings)
 			default:
 				d.brokenEndpoint(s, s.Endpoints[i])
 			}

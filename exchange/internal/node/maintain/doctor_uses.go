@@ -30,7 +30,9 @@ func (d *doctor) published(ctx context.Context) {
 	d.outdatedFiles(s)
 	d.refusedCatalogue(ctx)
 	d.brokenUses(s)
-	d.endpoints(s)
+	holdings := d.askHolders(ctx, s)
+	d.requestedItems(s, holdings)
+	d.endpoints(s, holdings)
 	d.baselineNeeds(s)
 	d.nearLimits(s)
 }

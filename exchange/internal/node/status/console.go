@@ -8,7 +8,6 @@ import (
 
 	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/audit"
-	"xinqiao/exchange/internal/core/governance"
 )
 
 const (
@@ -34,17 +33,12 @@ func (m *Monitor) Exchange(ctx context.Context) (e audit.Exchange) {
 		known = slices.Concat(known, all.members)
 	}
 	for _, s := range m.members(slices.Collect(maps.Keys(m.host.Members()))) {
-		member := audit.Member{Department: s.Department, Voter: s.Voter, Health: audit.Unchecked,
-			CertificateExpires: m.certificateExpiry(s.Department)}
+		member := audit.Member{Department: s.Department, Voter: s.Voter, Health: audit.Unchecked}
 		i := slices.IndexFunc(known, func(k admin.MemberStatus) bool { return k.Department == s.Department })
 		if i >= 0 {
 			member.Health = healthOf(known[i])
 		}
-		member.CertificateDue = member.CertificateExpires.Sub(m.host.Clock()) <= governance.RenewalWindow
 		e.Members = append(e.Members, member)
-	}
-	for _, x := range m.expiries.List(ctx) {
-		e.Expiries = append(e.Expiries, audit.Expiry{Kind: x.Kind, Name: x.Name, Expires: x.Expires, Due: x.Due})
 	}
 	e.Tolerance = quorums.FailureTolerance
 	return e
