@@ -36,6 +36,7 @@ func TestCounty(t *testing.T) {
 	c.shareRegister()
 	c.admitsAndReviews()
 	c.keepsSignedChanges()
+	c.admitsOneByOne()
 	c.renews()
 	c.settlesDispute()
 	c.showsWithdrawal()
@@ -163,6 +164,23 @@ func (c county) keepsSignedChanges() {
 		}
 	}
 	c.expect("!"+countySubmit+"inbox.json", "of another kind, or damaged")
+}
+
+// admitsOneByOne runs member admit twice on one snapshot, and then withdraws both departments in one outbox.
+func (c county) admitsOneByOne() {
+	c.expect(countyFetch)
+	for dept, uscc := range map[string]string{"third": "11990100MB1A000770", "fourth": "11990100MB1A000880"} {
+		c.join(dept, uscc, free(c.t))
+		c.expect("xinqiao member admit --standing inbox.json --dir xinqiao-trial --ca xinqiao-trial/ca" + countyKeys +
+			dept + "/" + dept + ".request")
+	}
+	c.expect("xinqiao member submit --config xinqiao-trial/witness/node.yaml xinqiao-trial/order.xq",
+		"committed (membership of third)", "committed (membership of fourth)")
+	c.expect(countyFetch, "Whether Late (third) has a renewal request is unknown")
+	for _, dept := range []string{"third", "fourth"} {
+		c.expect("xinqiao member withdraw --standing inbox.json --out outbox.json --append" + countyKeys + dept)
+	}
+	c.expect(countySubmit+"outbox.json", "member third", "member fourth")
 }
 
 // requestRenewal does a department's three steps, and returns the request's hash.

@@ -29,9 +29,12 @@ func (h *handmade) standing() governance.Snapshot {
 	return s
 }
 
-// sign has the authority sign an order on the snapshot that it was given last.
+// sign has the authority discard its last order, and sign one on the snapshot that it was given last.
 func (h *handmade) sign(verb string, dept exchange.Dept, args ...string) error {
 	h.t.Helper()
+	if err := os.RemoveAll(filepath.Join(h.dir, "order.xq")); err != nil {
+		return err
+	}
 	_, err := h.try(append([]string{"member", verb, string(dept), "--standing", "standing.json", "--keyring", "authority/keys.xq", "--out", "order.xq"}, args...)...)
 	return err
 }

@@ -52,6 +52,9 @@ To admit several departments at once, use xinqiao authority sign.`,
 }
 
 func (f *admitFlags) run(cmd *cobra.Command, request string) error {
+	if _, err := ledgerDocuments(f.dir); err != nil { // before order.xq is looked for there
+		return err
+	}
 	s, err := snapshot.Part(cmd, admin.SnapshotQuery{})
 	if err != nil {
 		return err

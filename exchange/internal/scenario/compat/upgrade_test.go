@@ -137,6 +137,7 @@ func enableFeatures(sh shell, flags ...string) error {
 func submitChange(sh shell, command string) error {
 	sh.t.Helper()
 	sh.write("standing.json", sh.run("xinqiao member list --config zhujian/node.yaml -o json"))
+	sh.write("order.xq", "") // a change that was refused is discarded
 	sh.run("xinqiao %s --standing standing.json --keyring authority/keys.xq --out order.xq", command)
 	_, err := sh.try("xinqiao member submit --config zhujian/node.yaml order.xq")
 	return err
