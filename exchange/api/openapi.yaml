@@ -2787,7 +2787,7 @@ paths:
       operationId: bureauInbox
       summary: 获取待办文件 / Fetch the sharing authority's inbox
       description: Scope `bureau`. Used by `xinqiao authority fetch`. The inbox names no data subject and no access.
-      x-description-zh: "需要权限 `bureau`，供 `xinqiao authority fetch` 使用。待办文件不含任何数据主体和访问记录。"
+      x-description-zh: "需要权限 `bureau`，供 `xinqiao authority fetch` 使用。待办文件不含任何当事人和访问记录。"
       responses:
         '200':
           description: The governance snapshot, and the members' renewal requests.

@@ -240,7 +240,7 @@ func (s Snapshot) NewBaseline(text []byte) (ledger.FactChange, error) {
 }
 
 // ErrChangedTwice reports a second change of the same fact in one outbox.
-var ErrChangedTwice = exchange.Errorf("the outbox already changes this")
+var ErrChangedTwice = errors.New("the outbox already changes this")
 
 // Order signs the authority's next frame: all of changes or, when another frame of
 // the authority comes first, none. The parts of a large baseline follow the frame: see SplitOrder.

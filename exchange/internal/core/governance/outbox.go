@@ -90,7 +90,7 @@ func (s Snapshot) Unsubmitted(o Outbox) (rest Outbox, err error) {
 }
 
 // ErrNotNext reports a change that was signed from another snapshot than the one that it should follow.
-var ErrNotNext = exchange.Errorf("the change was signed from another snapshot")
+var ErrNotNext = errors.New("the change was signed from another snapshot")
 
 // After returns the snapshot as it will be once an order has been recorded, so that a further change can follow it in
 // the same outbox. It does not verify the order.
