@@ -172,9 +172,11 @@ func TestDoctor(t *testing.T) {
 		wait.Until(t, "all is well at "+string(dept), func() bool { // a node is ready before its first checkpoint
 			for _, f := range (patient{t, n, n.NodeDir(dept)}).look(0, nil) {
 				holidays := strings.HasPrefix(f.Value, "calendar ") // the built-in years run out
+				// None of a test's few people is a physician, so that item has no source.
+				physicians := f.Reason == maintain.ReasonHolderDown &&
+					strings.HasPrefix(f.Value, string(demodata.PractisingLicence)+":")
 				if f.State != maintain.FindingOK && f.Reason != maintain.ReasonSlowDisk &&
-					f.Reason != maintain.ReasonSpace &&
-					!holidays {
+					f.Reason != maintain.ReasonSpace && !holidays && !physicians {
 					t.Logf("at %s %+v", dept, f)
 					return false
 				}
