@@ -11,9 +11,11 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/renewal"
+	"xinqiao/exchange/internal/demo"
 	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/node/renew"
@@ -45,6 +47,7 @@ func TestRenewalUnderLoad(t *testing.T) {
 	n := foundGMTLS(t)
 	n.Start(t, n.All()...)
 	n.Ready(t)
+	n.Skew.Add(int64(time.Second)) // a renewed certificate must begin later than the one before
 	courier := n.courier(demodata.Weijian)
 	var stop atomic.Bool
 	answers := n.load(t, &stop)
@@ -97,7 +100,9 @@ func TestRenewalUnderLoad(t *testing.T) {
 	stop.Store(true)
 	t.Logf("%d exchanges", len(answers()))
 
+	n.Skew.Add(int64(time.Second))
 	n.crashesWhileInstalling(t, demodata.Renshe, replies[demodata.Renshe])
+	n.crashesAfterLedger(t, demodata.Minzheng)
 	n.restoredWithOpenRequest(t, demodata.Shuiwu)
 }
 
@@ -119,6 +124,33 @@ func (n *network) crashesWhileInstalling(t *testing.T, dept exchange.Dept, earli
 		t.Errorf("the reply before the last one: %v", err)
 	}
 	requireInstalled(t, n.Cluster, dept, reply)
+}
+
+// crashesAfterLedger starts the holder with its old files, although the ledger has its new certificates.
+func (n *network) crashesAfterLedger(t *testing.T, dept exchange.Dept) {
+	cfg := n.Config(t, dept)
+	reply := n.SignRenewal(t, n.RequestRenewal(t, dept))
+	n.ConfirmRenewal(t, dept)
+	var atCrash map[string][]byte
+	n.OnCrashPoint.Store(new(func(_ exchange.Dept, point string) {
+		if point == "renewal-after-ledger" {
+			atCrash = credentialFiles(t, cfg)
+		}
+	}))
+	got(n.courier(dept).Deliver(t.Context(), reply))(t)
+	n.OnCrashPoint.Store(nil)
+	if atCrash == nil {
+		t.Fatal("the node has not passed the crash point")
+	}
+	n.Stop(t, dept)
+	putFiles(t, atCrash)
+	n.Start(t, dept)
+	n.awaitRenewed(t, dept, reply)
+	n.Ready(t)
+	c := n.consent(t, form(demo.Wife(), "ZJ-RENEWED", 5))
+	if a := n.ask(t, demodata.Zhujian, question(demo.Wife(), "ZJ-RENEWED", c.ID)); a.Outcome != exchange.Allowed {
+		t.Errorf("afterwards: %s for %v", a.Outcome, a.Reasons)
+	}
 }
 
 // restoredWithOpenRequest has the files that a restore leaves if the backup was made before the reply came: the ledger's

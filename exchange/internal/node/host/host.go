@@ -119,7 +119,7 @@ type Host struct {
 
 	unapplied map[checkpoint.Checkpoint]ledger.Roles // see previewLog
 
-	renewing sync.Mutex // serializes RecordRenewal
+	renewing sync.Mutex // serializes record
 
 	mu    sync.Mutex
 	stops []stop // protected by mu

@@ -60,11 +60,10 @@ func (c *Credentials) Channel() channel.Credentials {
 var ErrNotInForce = errors.New(
 	"the ledger has no valid certificates for this department: ask the authority to set them")
 
-// RenewalChange returns the change that puts the configured certificates in force, or
+// renewalChange returns the change that puts certificates in force, or
 // nil when they are, or are older than those that are. forget leaves out every
 // earlier pair: what rested on them ends, as it must when a key was lost.
-func (h *Host) RenewalChange(v *ledger.View, forget bool) (*ledger.FactChange, error) {
-	creds := h.ID.Credentials.Load()
+func (h *Host) renewalChange(v *ledger.View, creds *Credentials, forget bool) (*ledger.FactChange, error) {
 	fact := v.Fact(ledger.FactCert, string(h.Config.Department))
 	if fact == nil || !fact.Active {
 		return nil, ErrNotInForce
@@ -102,12 +101,13 @@ func (h *Host) CheckRenewal(pair ledger.CertPair) error {
 	if bytes.Equal(held.Sign, pair.Sign) {
 		return nil
 	}
-	sign, err := cert.Inspect(pair.Sign)
-	if err != nil {
+	next, nextErr := cert.Inspect(pair.Sign)
+	inForce, err := cert.Inspect(held.Sign)
+	if err := cmp.Or(nextErr, err); err != nil {
 		return err
 	}
-	if was, err := older(&Credentials{Pair: pair, Sign: sign}, held); was || err != nil {
-		return cmp.Or(err, errors.New("the ledger has newer certificates"))
+	if !next.NotBefore.After(inForce.NotBefore) { // a member that is behind would not admit them
+		return errors.New("the certificates were not issued later than those in the ledger: check the CA's clock")
 	}
 	change := ledger.FactChange{Key: string(h.Config.Department), Content: canon.MustMarshal(held.Renew(pair))}
 	return h.checkCerts(h.Config.Department, &change, false)
@@ -176,13 +176,28 @@ func (h *Host) ReloadCredentials() error {
 	return nil
 }
 
-// RecordRenewal appends the RenewalChange, if there is one.
+// RecordRenewal puts the configured certificates in force, unless they are, or are older than those that are.
 func (h *Host) RecordRenewal(ctx context.Context, forget bool) (changed bool, err error) {
+	return h.record(ctx, h.ID.Credentials.Load(), forget)
+}
+
+// RecordNext is RecordRenewal for certificates that the node does not show yet. The keyring must have their keys.
+func (h *Host) RecordNext(ctx context.Context, pair ledger.CertPair) error {
+	sign, err := cert.Inspect(pair.Sign)
+	if err != nil {
+		return err
+	}
+	h.ID.Own.add(pair) // the node signs with them from the moment that the ledger has them
+	_, err = h.record(ctx, &Credentials{Pair: pair, Sign: sign}, false)
+	return err
+}
+
+func (h *Host) record(ctx context.Context, creds *Credentials, forget bool) (changed bool, err error) {
 	h.renewing.Lock()
 	defer h.renewing.Unlock()
 	var change *ledger.FactChange
 	err = h.Ledger.Read(ctx, func(v *ledger.View) (err error) {
-		change, err = h.RenewalChange(v, forget)
+		change, err = h.renewalChange(v, creds, forget)
 		return err
 	})
 	if err != nil || change == nil {

@@ -29,12 +29,8 @@ type Installer struct {
 // Offer returns the request for the authority's inbox, or nil.
 func (in Installer) Offer() ([]byte, error) {
 	p, err := Read(in.Host.Config)
-	if err != nil || p == nil || !p.Confirmed || p.Reply != nil {
+	if err != nil || p == nil || !p.Confirmed || p.Reply != nil || !in.inForce(p.Request.PresentSign) {
 		return nil, err
-	}
-	held, _ := in.Host.Ledger.AppliedCerts(in.Host.Config.Department)
-	if !bytes.Equal(held.Sign, p.Request.PresentSign) {
-		return nil, nil
 	}
 	return []byte(p.RequestFile), nil
 }
@@ -47,31 +43,31 @@ func (in Installer) Install(ctx context.Context, file []byte) (renewal.Outcome, 
 		return "", refusal(err)
 	}
 	if uses(h.ID, reply) {
-		return renewal.AlreadyInstalled, in.record(ctx)
+		return renewal.AlreadyInstalled, in.close(ctx)
 	}
 	isolated := expired(h.ID, h.Clock())
 	if h.Mode == host.Passive && !isolated {
 		return "", &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeStandby,
 			Msg: "this host is not the active one", Hint: "run the command on the active host; see xinqiao standby status"}
 	}
-	outcome := renewal.WaitingForStandby
-	err = change(ctx, h.Config, func(p *Pending) error {
+	var outcome renewal.Outcome
+	err = change(ctx, h.Config, func(p *Pending) (err error) {
 		if err := in.check(p, reply); err != nil {
 			return err
 		}
-		if err := p.keep(h.Config, reply); err != nil || !in.mayReplace(p) {
+		if err := p.keep(h.Config, reply); err != nil {
 			return err
 		}
-		outcome = renewal.Installed
-		return in.use(p)
+		outcome, err = in.install(ctx, p)
+		return err
 	})
 	switch {
 	case errors.Is(err, ErrNoRequest):
 		return "", refusal(err)
 	case err != nil:
 		return "", err
-	case outcome == renewal.Installed && !isolated: // otherwise the ledger may have no leader for days
-		return outcome, in.record(ctx)
+	case outcome == renewal.Installed && !isolated:
+		return outcome, in.close(ctx)
 	}
 	return outcome, nil
 }
@@ -88,18 +84,34 @@ func (in Installer) check(p *Pending, reply renewal.Reply) error {
 	return nil
 }
 
-// mayReplace reports whether the standby, if there is one, has the new keys and the reply. Without them it could not
-// take over once the ledger has the new certificates.
-func (in Installer) mayReplace(p *Pending) bool {
+// install puts a checked reply to use: first at the standby, which could otherwise not take over; then on the ledger,
+// from which the other members learn of a new issuing CA; and last in this node. A node with expired certificates
+// reaches neither, so it must begin with itself.
+func (in Installer) install(ctx context.Context, p *Pending) (renewal.Outcome, error) {
 	h := in.Host
-	if p.Begun(h.Config) || expired(h.ID, h.Clock()) {
-		return true
+	if p.Begun(h.Config) || expired(h.ID, h.Clock()) || in.inForce(p.Reply.Sign) {
+		return renewal.Installed, in.use(p)
 	}
-	err := h.RequireStandby()
-	if err != nil {
+	if err := h.RequireStandby(); err != nil {
 		h.Log.Debug("the new certificates wait for the standby", "err", err)
+		return renewal.WaitingForStandby, nil
 	}
-	return err == nil
+	ctx, cancel := context.WithTimeout(ctx, recordWithin)
+	defer cancel()
+	if err := in.Cluster.SyncWithLeader(ctx); err != nil {
+		return "", notRecorded(err)
+	}
+	if err := h.RecordNext(ctx, ledger.CertPair{Sign: p.Reply.Sign, Enc: p.Reply.Enc}); err != nil {
+		return "", notRecorded(err)
+	}
+	h.Crash("renewal-after-ledger")
+	return renewal.Installed, in.use(p)
+}
+
+func notRecorded(cause error) error {
+	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Err: cause,
+		Msg:  "the node has accepted the new certificates, but the ledger has not recorded them yet",
+		Hint: "the node keeps trying; see xinqiao doctor on its host"}
 }
 
 // use replaces the files, and shows the new certificates to whoever connects.
@@ -118,22 +130,25 @@ func (in Installer) use(p *Pending) error {
 	return nil
 }
 
-// record puts the certificates in use on the ledger, unless they are there, and then closes the renewal.
-func (in Installer) record(ctx context.Context) error {
+// close puts the certificates in use on the ledger, unless they are there, and then deletes the renewal's file.
+func (in Installer) close(ctx context.Context) error {
+	h := in.Host
 	ctx, cancel := context.WithTimeout(ctx, recordWithin)
 	defer cancel()
-	if !in.recorded() {
+	recorded := func() bool { return in.inForce(h.ID.Credentials.Load().Pair.Sign) }
+	if !recorded() {
 		if err := in.Cluster.RecordCertificates(ctx); err != nil {
-			return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Err: err,
-				Msg:  "the new certificates are installed, but the ledger has not recorded them yet",
-				Hint: "the node keeps trying; see xinqiao doctor on its host"}
+			return notRecorded(err)
 		}
 	}
-	err := change(ctx, in.Host.Config, func(p *Pending) error {
-		if !in.finished(p) {
+	err := change(ctx, h.Config, func(p *Pending) error {
+		if !recorded() || in.awaitsInstallation(p) {
 			return nil
 		}
-		return os.Remove(host.RenewalFile(in.Host.Config))
+		if err := h.ReplicateFiles(); err != nil { // a standby needs the renewal's file until it has all others
+			return err
+		}
+		return os.Remove(host.RenewalFile(h.Config))
 	})
 	if errors.Is(err, ErrNoRequest) {
 		return nil
@@ -141,13 +156,11 @@ func (in Installer) record(ctx context.Context) error {
 	return err
 }
 
-func (in Installer) recorded() bool {
+// inForce reports whether the ledger has a signing chain for this department.
+func (in Installer) inForce(sign []byte) bool {
 	held, _ := in.Host.Ledger.AppliedCerts(in.Host.Config.Department)
-	return bytes.Equal(held.Sign, in.Host.ID.Credentials.Load().Pair.Sign)
+	return bytes.Equal(held.Sign, sign)
 }
-
-// finished reports whether the ledger has the certificates in use, and nothing of p is left to install.
-func (in Installer) finished(p *Pending) bool { return in.recorded() && !in.awaitsInstallation(p) }
 
 // awaitsInstallation is false after the installation, and after the operator has renewed in another way. A node that
 // was restored has the ledger's certificates, and may still lack the one for HTTPS.
@@ -171,7 +184,7 @@ func (in Installer) advance(ctx context.Context) error {
 	case err != nil || p == nil:
 		return err
 	case !in.awaitsInstallation(p):
-		return in.record(ctx)
+		return in.close(ctx)
 	case p.Reply == nil:
 		return nil
 	}
@@ -179,15 +192,13 @@ func (in Installer) advance(ctx context.Context) error {
 		if p.Reply == nil || !in.awaitsInstallation(p) {
 			return nil
 		}
-		if !p.Begun(h.Config) {
+		if !p.Begun(h.Config) { // the reply may have waited for long
 			if err := in.check(p, *p.Reply); err != nil {
 				return err
 			}
 		}
-		if !in.mayReplace(p) {
-			return nil
-		}
-		return in.use(p)
+		_, err := in.install(ctx, p)
+		return err
 	})
 	if errors.Is(err, ErrNoRequest) {
 		return nil

@@ -1,9 +1,9 @@
 // Package renew is a department's side of the renewal of its certificates: it makes the request, offers it to the
 // other members, and installs the reply.
 //
-// An open renewal is one file beside the configuration, which the standby and the backups have too. It is written
-// before any certificate is replaced, and deleted after the ledger has the new ones. So whichever host starts, and from
-// whichever backup, it can finish what was begun.
+// An open renewal is one file beside the configuration, which the standby and the backups have too. It has the
+// reply before anything changes, and is deleted once the ledger and the node have the new certificates. So whichever
+// host starts can finish what was begun.
 package renew
 
 import (
