@@ -135,10 +135,12 @@ func (h *hosts) requireHealthy(want map[string]string) {
 // renewCertificates follows the manual for minzheng. Unlike TestTenYearsOfRenewals, it supplies no passphrase flags.
 func (h *hosts) renewCertificates() {
 	h.t.Helper()
-	_, text, _ := strings.Cut(manualPage(h.t, "operate/renewal"), "\n## HTTPS certificate")
-	text, _, _ = strings.Cut(text, "\n## Revocation lists")
-	text = strings.NewReplacer("--ca issuing", "--ca ca", "node.minzheng.example", "10.1.0.5").Replace(text)
-	h.expect("mkdir usb old; ln -s ../usb minzheng/minzheng; ln -s ../usb authority/minzheng; cp minzheng/etc/*.pem old")
+	_, text, _ := strings.Cut(manualPage(h.t, "operate/renewal"), "\n## A department's certificates")
+	text, _, _ = strings.Cut(text, "\n## Root CA")
+	text = strings.NewReplacer("--ca issuing", "--ca ca --request-sm3 $(sed -n 's/^Hash: //p' usb/telephone)",
+		"renew --request --config /etc/xinqiao/node.yaml",
+		"renew --request --config /etc/xinqiao/node.yaml --lang en > usb/telephone").Replace(text)
+	h.expect("mkdir usb old; ln -s ../usb minzheng/usb; ln -s ../usb authority/usb; cp minzheng/etc/*.pem old")
 	for _, step := range strings.Split(shellBlocks(text), "# On ")[1:] {
 		host, commands, _ := strings.Cut(step, "\n")
 		h.expect(h.script(host, commands))

@@ -228,7 +228,7 @@ var (
 func (s *agingSite) try(format string, values ...any) (string, error) {
 	line, output, redirected := strings.Cut(fmt.Sprintf(format, values...), " > ")
 	args := shellWord.FindAllString(line, -1)
-	directories := strings.Fields("--dir --under --replaces --ca --out --csr --admin-keys")
+	directories := strings.Fields("--dir --under --replaces --ca --web-ca --out --csr --admin-keys")
 	for i, arg := range args {
 		args[i] = strings.Trim(arg, "'")
 		if fileName.MatchString(arg) || i > 0 && slices.Contains(directories, args[i-1]) {

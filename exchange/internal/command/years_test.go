@@ -3,6 +3,7 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"net/http"
@@ -47,13 +48,15 @@ func (s *agingSite) manual() (kinds []string, commands map[string][]string) {
 	return kinds, commands
 }
 
-// follow runs the manual's commands for a kind at a department. It skips xinqiao renew if the node is stopped.
+// follow runs the manual's commands for a kind at a department.
 func (s *agingSite) follow(dept, kind string) {
 	s.Helper()
 	_, commands := s.manual()
 	s.serial++
-	request := ""
+	request, hash := "", ""
+	document := map[string]string{"roster": "roster ", "matters": "matter ", "exception": "matter "}[kind]
 	for _, line := range commands[kind] {
+		line = strings.Replace(line, "policy ", cmp.Or(document, "policy "), 1)
 		if strings.Contains(line, "REQUEST") {
 			s.ready()
 			dept = "holder"
@@ -62,11 +65,40 @@ func (s *agingSite) follow(dept, kind string) {
 			"/etc/xinqiao", dept, "--ca ca ", "--ca first-ca ",
 			"owner.xq", "people/"+dept+"/owner.xq", "security.xq", "people/"+dept+"/security.xq", "REQUEST", request,
 			" 2'", fmt.Sprintf(" %d'", s.serial)).Replace(line)
-		if strings.HasPrefix(line, "share request") {
+		switch {
+		case strings.HasPrefix(line, "share request"):
 			request = regexp.MustCompile(`"id": ?"(.*?)"`).FindStringSubmatch(s.run("%s -o json", line))[1]
-		} else if s.nodes[dept] != nil || !strings.HasPrefix(line, "renew") {
+		case strings.HasPrefix(line, "renew --request"):
+			hash = s.requestRenewal(dept, line)
+		case strings.HasPrefix(line, "authority sign"):
+			s.run("%s --web-ca first-ca --request-sm3 %s", line, hash)
+		default:
 			s.run("%s", line)
 		}
+	}
+}
+
+// requestRenewal runs a command that makes a request, copies the keyring as the manual says, and returns the hash.
+func (s *agingSite) requestRenewal(dept, line string) string {
+	s.Helper()
+	hash := regexp.MustCompile(`(?m)^Hash: (\w+)$`).FindStringSubmatch(s.run("%s --lang en", line))[1]
+	s.write("usb/keys.xq", s.read(dept+"/keys.xq"))
+	return hash
+}
+
+// renewByFiles renews departments whose nodes are stopped or expired. The inbox comes from a running node.
+func (s *agingSite) renewByFiles(running string, depts ...string) {
+	s.Helper()
+	s.run("authority fetch --config %s/node.yaml --out inbox.json", running)
+	sign := "authority sign inbox.json --ca issuing --web-ca first-ca --keyring authority/keys.xq --out outbox.json --dir ."
+	for _, dept := range depts {
+		hash := s.requestRenewal(dept, "renew --request --config "+dept+"/node.yaml")
+		s.run("renew --confirm usb/keys.xq --config %s/node.yaml", dept)
+		sign += fmt.Sprintf(" %s/%[1]s.request --request-sm3 %s", dept, hash)
+	}
+	s.run("%s", sign)
+	for _, dept := range depts {
+		s.run("renew --from %s.reply --config %[1]s/node.yaml", dept)
 	}
 }
 
@@ -167,6 +199,9 @@ func (s *agingSite) answerAlerts(renewed map[string]int) time.Time {
 		for _, dept := range s.depts {
 			if !slices.Contains(firing[dept], kind) {
 				continue
+			}
+			if kind == "https" && slices.Contains(firing[dept], "certificate") { // one renewal serves both
+				renewed["certificate"]++
 			}
 			s.renew(dept, kind)
 			if renewed[kind]++; kind == "issuing-ca" {
@@ -318,16 +353,14 @@ func TestTenYearsOfNeglect(t *testing.T) {
 	s.checkLateRecovery()
 }
 
-// renewAllExpired renews every certificate as the manual says, while the nodes are stopped. It starts two of the three.
+// renewAllExpired renews every certificate as the manual says. One node runs meanwhile, and another starts afterwards.
 func (s *agingSite) renewAllExpired() {
 	for _, kind := range []string{"root", "issuing-ca", "crl"} {
 		s.renew("holder", kind)
 	}
-	for _, dept := range s.depts {
-		s.renew(dept, "https")
-		s.renew(dept, "certificate")
-	}
-	s.start("holder", "requester") // the third stays away, and must not block the repair
+	s.start("holder")
+	s.renewByFiles("holder", s.depts...)
+	s.start("requester") // the third stays away, and must not block the repair
 	wait.Until(s, "a leader is elected", func() bool { return s.status("holder").Leader != "" })
 	s.refused("the authority must first run xinqiao authority renew", "renew --config holder/node.yaml")
 	s.run("member list --config holder/node.yaml -o json > standing.json")
@@ -503,7 +536,7 @@ func (s *agingSite) checkExpiredHolder() {
 		s.Errorf("a request to an expired holder gets %s", body)
 	}
 	s.renew("holder", "issuing-ca")
-	s.renew("holder", "certificate")
+	s.renewByFiles("requester", "holder")
 	s.write("requester/issuers/holder.pem", s.read("holder/sign.pem"))
 	s.write("witness/issuers/holder.pem", s.read("holder/sign.pem"))
 	s.start("holder")
@@ -537,8 +570,8 @@ func (s *agingSite) checkArchive() {
 func (s *agingSite) checkLateRecovery() {
 	s.stop(s.depts...)
 	s.moveTo(s.now().AddDate(3, 0, 0))
-	s.renew("holder", "certificate")
 	s.start("holder")
+	s.renewByFiles("holder", "holder")
 	s.run("member list --config holder/node.yaml -o json > standing.json")
 	s.stop("holder")
 	const authorise = "member recover --lost requester --lost witness --withdraw --reason fire" + orderFiles
