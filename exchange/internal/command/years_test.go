@@ -441,6 +441,7 @@ func (s *agingSite) checkRefusedRenewals() {
 		s.run("pki issue --ca %s --dept authority --keyring authority/keys.xq --out next", ca)
 		s.run("%s", "authority renew --sign-cert next/sign.pem --enc-cert next/enc.pem"+orderFiles)
 		s.refused(cause, "member submit --config holder/node.yaml order.xq")
+		s.check(os.Remove(s.path("order.xq"))) // no command replaces a change that is not submitted
 	}
 	s.run("pki init --replaces old-root --dir other-root --name 'Other root'")
 	renew("other-root", "a root that was replaced")

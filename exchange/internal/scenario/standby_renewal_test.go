@@ -5,7 +5,9 @@ package scenario_test
 import (
 	"bytes"
 	"os"
+	"path/filepath"
 	"testing"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
@@ -81,4 +83,27 @@ func TestRenewalWaitsForStandby(t *testing.T) {
 	if !bytes.Equal(must(os.ReadFile(host.WebCAFile(c.Config(t, other))))(t), c.WebCA) {
 		t.Error("the second host lacks the web CA, which its next renewal needs")
 	}
+	second.stop()
+	renewsExpiredPair(t, c, other, dept)
+}
+
+// renewsExpiredPair lets the certificates of both hosts expire, so that neither can serve or reach the other.
+func renewsExpiredPair(t *testing.T, c *nodetest.Cluster, active, standby exchange.Dept) {
+	others := c.Running()
+	c.Stop(t, others...)
+	c.Skew.Add(int64(c.Identity(t, active).Credentials.Load().Sign.NotAfter.Sub(c.Now()) + time.Hour))
+	c.Start(t, others...)
+	first := serveHost(t, c, active)
+	reply := c.SignRenewal(t, c.RequestRenewal(t, active))
+	c.ConfirmRenewal(t, active)
+	wait.Until(t, "the expired host runs", c.Config(t, active).Runs)
+	if outcome := must(admin.InstallRenewal().Call(t.Context(), first.socket, reply))(t); outcome != renewal.Installed {
+		t.Fatalf("the outcome is %q", outcome)
+	}
+	wait.Until(t, "the renewed host serves", func() bool { return first.serves(t) })
+	for _, name := range []string{"keys.xq", "sign.pem", "enc.pem", "web.pem", "web.key"} {
+		content := must(os.ReadFile(filepath.Join(c.NodeDir(active), name)))(t)
+		must(0, os.WriteFile(filepath.Join(c.NodeDir(standby), name), content, 0o600))(t)
+	}
+	serveHost(t, c, standby).await(t, admin.HostStandby, "")
 }

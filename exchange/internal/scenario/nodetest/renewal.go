@@ -52,7 +52,7 @@ func (c *Cluster) ConfirmRenewal(t testing.TB, dept exchange.Dept) {
 // SignRenewal returns the reply of the network's CA to a request, which it does not verify.
 func (c *Cluster) SignRenewal(t testing.TB, request []byte) []byte {
 	t.Helper()
-	const life = 365 * 24 * time.Hour
+	const life = 30 * 24 * time.Hour // shorter than that of the first certificates
 	read := func(name string) []byte { return checked(os.ReadFile(filepath.Join(c.Dir, "ca", name)))(t) }
 	r := checked(renewal.ReadRequest(request))(t)
 	keys := checked(keyring.Decode(read("keys.xq"), read("passphrase"), gm.Emmansun()))(t)
