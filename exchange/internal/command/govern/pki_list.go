@@ -109,7 +109,8 @@ func listHints(cmd *cobra.Command, w io.Writer, dir string, reg *cert.Register, 
 					"xinqiao pki issue --ca %s --dept %s --csr SIGN.csr --csr ENC.csr --out DIR\n", r.Name, dir, r.Name)
 		case current[0].Until.Sub(now) < pki.NearEnd:
 			cli.Printf(cmd, w,
-				"the certificates of %s expire on %s: xinqiao pki renew --ca %s --dept %s --csr SIGN.csr --csr ENC.csr --out DIR\n",
+				"the certificates of %s expire on %s: its host runs xinqiao renew --request; or "+
+					"xinqiao pki renew --ca %s --dept %s --csr SIGN.csr --csr ENC.csr --out DIR\n",
 				r.Name, cli.LocalTime(current[0].Until), dir, r.Name)
 		default:
 			continue

@@ -174,11 +174,13 @@ func nextStep(cmd *cobra.Command, r shown) string {
 	case cert.KindDepartment:
 		if r.Status == "expiring" {
 			return cli.Sprintf(cmd,
-				"xinqiao pki renew --ca DIR --dept %s --csr SIGN.csr --csr ENC.csr --out DIR, "+
+				"xinqiao renew --request on the node; or "+
+					"xinqiao pki renew --ca DIR --dept %s --csr SIGN.csr --csr ENC.csr --out DIR, "+
 					"then xinqiao renew --config FILE on the node", r.Name)
 		}
 		return cli.Sprintf(cmd,
-			"xinqiao pki issue --ca DIR --dept %s --csr SIGN.csr --csr ENC.csr --out DIR, "+
+			"xinqiao renew --request on the node; or "+
+				"xinqiao pki issue --ca DIR --dept %s --csr SIGN.csr --csr ENC.csr --out DIR, "+
 				"then xinqiao renew --config FILE on the node", r.Name)
 	case cert.KindWeb:
 		return cli.Sprintf(cmd, "xinqiao renew --request on the node; or xinqiao pki csr --web-key FILE there, "+
