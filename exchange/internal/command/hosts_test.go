@@ -99,17 +99,22 @@ func (h *hosts) script(host, commands string) string {
 // follow runs the commands of a section of the manual. A host receives only the files that its commands name.
 func (h *hosts) follow(text string) {
 	h.t.Helper()
-	travels := regexp.MustCompile(`\b(\w+\.request|\w+\.reply|standing\.json|order\.xq|web\.pem|web\.key)\b`)
+	travels := regexp.MustCompile(`\b(\w+\.request|\w+\.reply|inbox\.json|outbox\.json|web\.pem)\b`)
 	for _, step := range strings.Split(shellBlocks(text), "# On ")[1:] {
 		host, commands, _ := strings.Cut(step, "\n")
 		script := h.script(host, commands)
 		for _, name := range travels.FindAllString(commands, -1) {
 			from := map[string]string{".request": strings.TrimSuffix(name, ".request") + "/etc",
-				".reply": "authority", ".json": "zhujian", ".xq": "authority",
-				".pem": "authority", ".key": "authority"}[filepath.Ext(name)]
+				".reply": "authority", ".json": "zhujian", ".pem": "authority"}[filepath.Ext(name)]
+			if name == "outbox.json" {
+				from = "authority"
+			}
 			if from != host {
 				h.expect(fmt.Sprintf("cp %s/%s %s", from, name, host))
 			}
+		}
+		if strings.Contains(commands, "pki issue") {
+			h.expect("cp minzheng/web.pub authority")
 		}
 		h.expect(script)
 	}
@@ -153,7 +158,7 @@ func (h *hosts) renewCertificates() {
 func TestRealHosts(t *testing.T) {
 	t.Parallel()
 	h := newHosts(t)
-	bootstrap, rest, _ := strings.Cut(manualPage(t, "operate/hosts"), "\n## Add a department")
+	bootstrap, rest, _ := strings.Cut(manualPage(t, "operate/hosts"), "\n## Add departments")
 	admit, move, _ := strings.Cut(rest, "\n## Move a node")
 	peers := map[string]string{"minzheng": "10.1.0.5:7444", "zhujian": "zhujian.example:7444",
 		"gongan": "10.1.0.7:17444"}
@@ -163,7 +168,8 @@ func TestRealHosts(t *testing.T) {
 	if n := len(regexp.MustCompile(`(?m)^(xinqiao|systemctl) `).FindAllString(shellBlocks(admit), -1)); n > 6 {
 		t.Errorf("joining takes %d commands, want at most 6", n)
 	}
-	h.follow(admit)
+	h.follow(strings.Replace(admit, "xinqiao authority sign inbox.json", "xinqiao authority sign inbox.json "+
+		"--request-sm3 $(xinqiao sm hash ../renshe/etc/renshe.request | cut -c1-64)", 1)) // heard on the telephone
 	peers["renshe"] = "10.1.0.8:7444"
 	h.requireHealthy(peers)
 
