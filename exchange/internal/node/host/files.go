@@ -34,6 +34,7 @@ const (
 	VaultName   = "vault"
 	ForksName   = "forks"
 	WebCAName   = "web-ca"
+	TrustName   = "trust"
 )
 
 // ExportsFile returns the path of the notes on which exports the active host has used.
@@ -101,7 +102,8 @@ func impliedFiles(c Config) []File {
 		{Name: "joined", Path: HighWaterFile(c), Optional: true, NoBackup: ownData, NoStandby: ownData},
 		{Name: "members", Path: membersFile(c), Optional: true, Fixed: true},
 		{Name: "renewal", Path: RenewalFile(c), Optional: true, Fixed: true},
-		{Name: WebCAName, Path: WebCAFile(c), Optional: true, NoBackup: "a backup lists it with the trust file"},
+		{Name: WebCAName, Path: WebCAFile(c), Optional: true},
+		{Name: TrustName, Path: besideConfig(c, "trust.json"), Optional: true},
 		{Name: "issuers", Path: issuersDir(c), Dir: true, Optional: true, Fixed: true},
 		{Name: MattersName, Path: governance.MattersDir(c.Rules), Dir: true, Optional: true,
 			NoBackup: "a backup has it within the rules"},

@@ -16,20 +16,7 @@ import (
 
 // keptFiles returns the files and directories that belong in a backup.
 func keptFiles(c host.Config) []host.File {
-	kept := slices.DeleteFunc(host.Files(c), func(f host.File) bool { return f.NoBackup != "" })
-	return append(kept, trustFiles(c)...)
-}
-
-// trustFiles returns the authority's files that xinqiao join puts beside the configuration.
-func trustFiles(c host.Config) []host.File {
-	if host.ConfigFile(c) == "" {
-		return nil
-	}
-	dir := filepath.Dir(host.ConfigFile(c))
-	return []host.File{
-		{Name: "trust", Path: filepath.Join(dir, "trust.json"), Optional: true},
-		{Name: "web-ca", Path: filepath.Join(dir, "web-ca.pem"), Optional: true},
-	}
+	return slices.DeleteFunc(host.Files(c), func(f host.File) bool { return f.NoBackup != "" })
 }
 
 // keptNow is keptFiles with the files that the configuration's file names by now. That file goes into the backup, and a
@@ -84,16 +71,17 @@ func (s *restoring) missingFiles() (paths []string) {
 	return slices.Compact(paths)
 }
 
-// missingTrustFiles is missingFiles for the trustFiles, without which the node still starts.
+// missingTrustFiles is missingFiles for web-ca.pem and trust.json, without which the node still starts.
 func (s *restoring) missingTrustFiles() (paths []string) {
-	for _, f := range trustFiles(s.host.Config) {
-		if s.contained[f.Name] {
+	for _, f := range host.Files(s.host.Config) {
+		if f.Name != host.TrustName && f.Name != host.WebCAName || s.contained[f.Name] {
 			continue
 		}
 		if _, err := os.Stat(f.Path); err != nil || s.drill {
 			paths = append(paths, f.Path)
 		}
 	}
+	slices.Sort(paths)
 	return paths
 }
 

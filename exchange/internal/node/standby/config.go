@@ -230,7 +230,8 @@ func (c configFiles) place(path string) (host.Config, error) {
 		case err != nil, f.Unchanged:
 		case exists:
 			err = f.write(paths[name])
-		case name == host.WebCAName: // earlier releases did not copy it, so this host's may be the only one
+		case name == host.WebCAName, name == host.TrustName:
+			// Earlier releases did not copy these, so this host's may be the only ones.
 		default:
 			err = removeFile(paths[name])
 		}
