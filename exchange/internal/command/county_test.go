@@ -105,7 +105,8 @@ func (c county) admitsAndReviews() {
 	}
 
 	const sign = countySign + "--out outbox.json inbox.json first/first.request second/second.request "
-	if out := c.expect("!"+sign, "Admit Late (first)", "my/aid", "nothing was signed"); strings.Contains(out, first[:20]) {
+	if out := c.expect("!"+sign, "Admit Late (first)", "my/aid", "nothing was signed"); strings.Contains(out,
+		first[:20]) {
 		c.t.Errorf("the signer is shown the hash that the department must confirm:\n%s", out)
 	}
 	c.expect("!"+sign+"--accept admission", "want review, features")
@@ -132,7 +133,8 @@ func (c county) admitsAndReviews() {
 	}
 	c.save("begun.xq", string(box.Orders[0]))
 	c.expect(countySubmit+"begun.xq", "committed (catalogue review of holder)")
-	whole := c.expect(countySubmit+"outbox.json", "committed (membership of first)", "committed (certificates of second)")
+	whole := c.expect(countySubmit+"outbox.json", "committed (membership of first)",
+		"committed (certificates of second)")
 	if again := c.expect("xinqiao authority submit outbox.json --config xinqiao-trial/holder/node.yaml"); again != whole {
 		c.t.Errorf("a repeated submission prints\n%s\nafter\n%s", again, whole)
 	}
@@ -159,7 +161,8 @@ func (c county) keepsSignedChanges() {
 	c.expect(countySubmit + "outbox.json")
 	c.expect("xinqiao member list --config xinqiao-trial/witness/node.yaml", "第一", "第二")
 	for _, submit := range []string{countySubmit, "xinqiao member submit --config xinqiao-trial/holder/node.yaml "} {
-		if out := c.expect("!"+submit+"late.xq", "outdated snapshot", "sign the change again"); strings.Contains(out, "XQ-") {
+		if out := c.expect("!"+submit+"late.xq", "outdated snapshot", "sign the change again"); strings.Contains(out,
+			"XQ-") {
 			c.t.Errorf("the advice has a code:\n%s", out)
 		}
 	}
@@ -237,7 +240,8 @@ func (c county) renews() {
 	c.eventually(countyFetch, "renewal requests 1")
 	c.replaceRenewals(real, c.read("thief/holder.request"))
 	replayed := signForged + " --request-sm3 " + stolen + " second/second.request --request-sm3 " + byFile
-	c.expect("!"+replayed, "not made with the certificate that the ledger has for holder now", "Send xinqiao-trial/second.reply")
+	c.expect("!"+replayed, "not made with the certificate that the ledger has for holder now",
+		"Send xinqiao-trial/second.reply")
 	c.expect("test ! -e forged-outbox.json")
 	c.expect("xinqiao renew --config second/node.yaml --from xinqiao-trial/second.reply", "are installed")
 	c.expect("xinqiao pki list --ca xinqiao-trial/ca", "first.example")
@@ -260,7 +264,8 @@ func (c county) settlesDispute() {
 
 func (c county) showsWithdrawal() {
 	const withdraw = "xinqiao member withdraw holder --certificates --standing inbox.json"
-	c.expect(withdraw, "this change would break", "Grant of", "my/aid", "can no longer exchange data", "Nothing was signed")
+	c.expect(withdraw, "this change would break", "Grant of", "my/aid", "can no longer exchange data",
+		"Nothing was signed")
 	hash := c.requestRenewal("xinqiao-trial/holder", "")
 	c.eventually(countyFetch, "renewal requests 1")
 	c.expect(withdraw+countyKeys+"--out outbox.json", "this change would break")

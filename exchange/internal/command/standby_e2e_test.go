@@ -79,6 +79,7 @@ for d in minzheng zhujian gongan; do on $d join --from $d.reply --admin-keys $d-
 
 	const sign = "xinqiao member set --standing standing.json --keyring authority/keys.xq --out order.xq "
 	ok("on second member list -o json > standing.json;"+sign+"minzheng --name 民政局", "host 2: raft "+raft)
+	ok("rm order.xq") // it is not submitted, so no other change may replace it
 	fails(sign+"zhujian --peer "+peer, "already an address of minzheng")
 	fails(sign+"minzheng --standby-peer ''", "both empty")
 

@@ -54,7 +54,8 @@ func allAreas(cfg Config) []*web.Area {
 		Emergencies: cfg.Emergencies}
 	c := &pages{Reader: reader, State: cfg.State, AdminLog: cfg.AdminLog}
 	c.sharing = sharing.Deps{Reader: reader, Approvals: cfg.Approvals, Sharing: cfg.Sharing, Traffic: cfg.Traffic,
-		Health: cfg.Health, Reports: cfg.Reports, Rules: cfg.Rules, Roster: cfg.Roster, Staff: cfg.Staff, Items: cfg.Items,
+		Health: cfg.Health, Reports: cfg.Reports, Rules: cfg.Rules, Roster: cfg.Roster, Staff: cfg.Staff,
+		Items:   cfg.Items,
 		Recalls: cfg.Recalls, Withheld: cfg.Withheld, Corrections: cfg.Corrections, CanSign: cfg.Signatures != nil}
 	loads, _ := cfg.Items.(search.Loads)
 	matches, _ := cfg.Counter.(matching.Backend)

@@ -162,7 +162,8 @@ func (p *pair) passiveAdmin() *admin.Server {
 	admin.Renew().Handle(s, func(ctx context.Context, _ admin.Principal, forget bool) (admin.Renewed, error) {
 		return p.node.host.Renew(ctx, forget)
 	})
-	admin.InstallRenewal().Handle(s, func(ctx context.Context, _ admin.Principal, reply []byte) (renewal.Outcome, error) {
+	admin.InstallRenewal().Handle(s, func(ctx context.Context, _ admin.Principal, reply []byte) (renewal.Outcome,
+		error) {
 		return renew.Installer{Host: p.node.host, Cluster: c}.Install(ctx, reply)
 	})
 	admin.ListFeatures().Handle(s, assemble.NoInput(c.Features))

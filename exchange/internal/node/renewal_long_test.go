@@ -153,8 +153,8 @@ func (n *network) crashesAfterLedger(t *testing.T, dept exchange.Dept) {
 	}
 }
 
-// restoredWithOpenRequest has the files that a restore leaves if the backup was made before the reply came: the ledger's
-// two certificates, and the old one for HTTPS.
+// restoredWithOpenRequest has the files that a restore leaves if the backup was made before the reply came: the
+// ledger's two certificates, and the old one for HTTPS.
 func (n *network) restoredWithOpenRequest(t *testing.T, dept exchange.Dept) {
 	cfg := n.Config(t, dept)
 	reply := n.SignRenewal(t, n.RequestRenewal(t, dept))

@@ -63,10 +63,13 @@ func TestBureauUsesOnlyItsOwnRoutes(t *testing.T) {
 		switch {
 		case path == "/api/v1/openapi.yaml":
 		case strings.HasPrefix(path, "/api/v1/bureau/"):
-			if other := r.call(t, method, path, body); asBureau.Code != http.StatusOK || other.Code != http.StatusForbidden {
-				t.Errorf("%s: status %d for the bureau, and %d with every other scope", route, asBureau.Code, other.Code)
+			if other := r.call(t, method, path, body); asBureau.Code != http.StatusOK ||
+				other.Code != http.StatusForbidden {
+				t.Errorf("%s: status %d for the bureau, and %d with every other scope", route, asBureau.Code,
+					other.Code)
 			}
-		case asBureau.Code != http.StatusForbidden || !strings.Contains(asBureau.Body.String(), string(exchange.CodeScope)):
+		case asBureau.Code != http.StatusForbidden || !strings.Contains(asBureau.Body.String(),
+			string(exchange.CodeScope)):
 			t.Errorf("%s: status %d for the bureau: %s", route, asBureau.Code, asBureau.Body)
 		}
 	}

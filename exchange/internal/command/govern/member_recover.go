@@ -80,7 +80,8 @@ func (f *renewalFlags) signRecovery(cmd *cobra.Command, s governance.Snapshot, c
 	cli.Printf(cmd, to, "Votes or memberships removed: %s\n", cli.Dash(strings.Join(taken, ", ")))
 	if !holdsRecovery(out) {
 		if err := snapshot.CheckReplaceable(out, s); err != nil {
-			return cli.Hint(exchange.Errorf("%s exists, and is not an earlier recovery", out), "choose another file name")
+			return cli.Hint(exchange.Errorf("%s exists, and is not an earlier recovery", out),
+				"choose another file name")
 		}
 	}
 	order, err := f.recoveryFile(cmd, s, changes)

@@ -100,7 +100,8 @@ func (f *initFlags) create(passphrase []byte, now time.Time) (*keyring.Keyring, 
 	if err != nil {
 		return nil, nil, errors.Join(err, os.Remove(filepath.Join(f.dir, ca.KeyringFile)))
 	}
-	return keys, []fileio.File{fileio.PublicFile(ca.WebCAFile, webCert), fileio.PrivateFile(ca.WebCAKeyFile, sealed)}, nil
+	return keys, []fileio.File{fileio.PublicFile(ca.WebCAFile, webCert), fileio.PrivateFile(ca.WebCAKeyFile, sealed)},
+		nil
 }
 
 func (f *initFlags) initRoot(passphrase []byte, now time.Time) error {

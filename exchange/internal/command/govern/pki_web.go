@@ -30,7 +30,8 @@ func (f *issueFlags) readWebKey(cmd *cobra.Command) error {
 	key, err := fileio.ReadSmall(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return cli.Exit(cli.ExitUsage, cli.Hint(
-			exchange.Errorf("--web needs %s, the public half of the host's HTTPS key: the CA creates no private keys", path),
+			exchange.Errorf("--web needs %s, the public half of the host's HTTPS key: the CA creates no private keys",
+				path),
 			"the department writes it with xinqiao pki csr --web-key FILE; a member can also use xinqiao renew --request"))
 	}
 	if err != nil {

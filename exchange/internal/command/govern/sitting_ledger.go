@@ -103,7 +103,8 @@ func otherDecisions(cmd *cobra.Command, s governance.Snapshot) (list []otherDeci
 	for _, share := range shares {
 		requester, provider := nameOf(cmd, s, share.Requester), nameOf(cmd, s, share.Provider)
 		if share.Disputed {
-			list = append(list, otherDecision{cli.Sprintf(cmd, "%s and %s dispute a share request", requester, provider),
+			list = append(list, otherDecision{cli.Sprintf(cmd, "%s and %s dispute a share request", requester,
+				provider),
 				"share settle " + share.ID + " --text … --article …"})
 		}
 		if asksForTime(share) {

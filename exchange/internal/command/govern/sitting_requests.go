@@ -107,7 +107,8 @@ func (s *sitting) addAdmission(request joinfile.File) error {
 	return nil
 }
 
-// noteHosts shows the names that certificates would have. It returns those that are not known, and not given with --host.
+// noteHosts shows the names that certificates would have. It returns those that are not known, and not given with
+// --host.
 func (s *sitting) noteHosts(wanted, known []string) (unapproved []string) {
 	wanted = slices.Compact(slices.Sorted(slices.Values(wanted)))
 	cli.Notef(s.cmd, "  host names: %s\n", cli.Visible(cli.Dash(cli.CommaList(wanted))))

@@ -23,7 +23,8 @@ func (f *renewFlags) installReply(cmd *cobra.Command, cfg host.Config) error {
 		return exchange.Errorf("%s: %w", f.reply, err)
 	}
 	if reply.Dept != cfg.Department {
-		return exchange.Errorf("%s is the reply for %s, and this is the node of %s", f.reply, reply.Dept, cfg.Department)
+		return exchange.Errorf("%s is the reply for %s, and this is the node of %s", f.reply, reply.Dept,
+			cfg.Department)
 	}
 	outcome, err := install(cmd, cfg, file)
 	if err != nil {

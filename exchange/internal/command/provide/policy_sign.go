@@ -221,7 +221,10 @@ func checkRules(cmd *cobra.Command, cfg host.Config, dir string, s governance.Sn
 	}
 	rules := impact.Rules(cfg.Department, book.Rules, cli.Now(cmd))
 	restrictions := impact.Restrictions(book.Restrictions)
-	err = snapshot.NoteBreakage(cmd, s, func(u impact.Use) []impact.Fault { return append(rules(u), restrictions(u)...) })
+	err = snapshot.NoteBreakage(cmd, s, func(u impact.Use) []impact.Fault {
+		return append(rules(u),
+			restrictions(u)...)
+	})
 	return book, can, waiting, err
 }
 

@@ -43,7 +43,8 @@ func (f *nodeInit) writeRequest() (*joinRequest, error) {
 		return nil, err
 	}
 	request := joinfile.File{Format: joinfile.Request, Documents: map[string]string{}}
-	for _, name := range []string{pki.AdminsFile, pki.AdmissionFile, pki.SignCSRFile, pki.EncCSRFile, pki.RequestWebKey} {
+	for _, name := range []string{pki.AdminsFile, pki.AdmissionFile, pki.SignCSRFile, pki.EncCSRFile,
+		pki.RequestWebKey} {
 		b, err := fileio.ReadSmall(filepath.Join(f.dir, name))
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil, nil

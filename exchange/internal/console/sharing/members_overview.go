@@ -113,7 +113,8 @@ func titles(r *web.Request, f overview.Finding, items itemIndex) []string {
 		case aboutItems(f):
 			names[i] = itemTitle(r, items.get(f.Member, exchange.Item(name)))
 		case f.Detail == "grant" && isGrant:
-			names[i] = itemTitle(r, items.atAnyHolder(exchange.Item(item))) + " · " + r.Purpose(exchange.Purpose(purpose))
+			names[i] = itemTitle(r, items.atAnyHolder(exchange.Item(item))) + " · " +
+				r.Purpose(exchange.Purpose(purpose))
 		}
 	}
 	return names

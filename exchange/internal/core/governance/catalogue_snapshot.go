@@ -87,7 +87,10 @@ func (r SnapshotReviews) replace(next catalogue.Review) (ledger.FactChange, erro
 // DropWithdrawnItems removes the items of withdrawn members from the catalogue. An inbox has them only because they can
 // still move to a successor.
 func (s Snapshot) DropWithdrawnItems() {
-	withdrawn := func(e CatalogueEntry) bool { return !s.Member(e.Holder).Active }
+	withdrawn := func(e CatalogueEntry) bool {
+		holder := s.Member(e.Holder)
+		return holder.Version > 0 && !holder.Active
+	}
 	s.Catalogue.Items = slices.DeleteFunc(s.Catalogue.Items, withdrawn)
 }
 

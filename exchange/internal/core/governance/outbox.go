@@ -64,8 +64,8 @@ func ReadOutbox(file []byte) (Outbox, error) {
 // ErrOtherLedger reports a change that was signed for another ledger than the snapshot's.
 var ErrOtherLedger = errors.New("the change belongs to another ledger")
 
-// Unsubmitted returns the part of an outbox that can still take effect after the snapshot. It leaves out what the ledger
-// has, and what a newer change or renewal has overtaken.
+// Unsubmitted returns the part of an outbox that can still take effect after the snapshot. It leaves out what the
+// ledger has, and what a newer change or renewal has overtaken.
 func (s Snapshot) Unsubmitted(o Outbox) (rest Outbox, err error) {
 	for _, order := range o.Orders {
 		_, body, err := decodeOrder(order)
@@ -95,7 +95,8 @@ var ErrNotNext = errors.New("the change was signed from another snapshot")
 // After returns the snapshot as it will be once an order has been recorded, so that a further change can follow it in
 // the same outbox. It does not verify the order.
 //
-// The ledger assigns the versions of facts, so they stay as they were. That is why Order refuses to change a fact twice.
+// The ledger assigns the versions of facts, so they stay as they were. That is why Order refuses to change a fact
+// twice.
 func (s Snapshot) After(e gm.Engine, order []byte) (Snapshot, error) {
 	frame, body, err := decodeOrder(order)
 	if err != nil {

@@ -23,7 +23,8 @@ func collect(n *overviewtest.Network, change func(*overview.Report)) (c overview
 		if dept == "m01" && change != nil {
 			change(&r)
 		}
-		c.Members = append(c.Members, overview.Gathered{Department: dept, Name: r.Name.ZH, Report: n.Sign(r, n.Keys[dept])})
+		c.Members = append(c.Members, overview.Gathered{Department: dept, Name: r.Name.ZH,
+			Report: n.Sign(r, n.Keys[dept])})
 	}
 	return c
 }
@@ -59,21 +60,26 @@ func TestCollectingNodeCannotMakeAMemberLookFine(t *testing.T) {
 		tamper func(*overview.Collected)
 		want   string
 	}{
-		"nothing":         {func(*overview.Collected) {}, "backup never"},
-		"dropped member":  {func(c *overview.Collected) { c.Members = slices.Delete(c.Members, 1, 2) }, "unknown withheld"},
-		"dropped report":  {func(c *overview.Collected) { c.Members[1].Report = nil }, "unknown withheld"},
-		"swapped report":  {func(c *overview.Collected) { c.Members[1].Report = c.Members[0].Report }, "unknown bad-certificate"},
-		"short signature": {func(c *overview.Collected) { c.Members[1].Report.Signature = []byte{1} }, "unknown altered"},
+		"nothing": {func(*overview.Collected) {}, "backup never"},
+		"dropped member": {func(c *overview.Collected) { c.Members = slices.Delete(c.Members, 1, 2) },
+			"unknown withheld"},
+		"dropped report": {func(c *overview.Collected) { c.Members[1].Report = nil }, "unknown withheld"},
+		"swapped report": {func(c *overview.Collected) { c.Members[1].Report = c.Members[0].Report },
+			"unknown bad-certificate"},
+		"short signature": {func(c *overview.Collected) { c.Members[1].Report.Signature = []byte{1} },
+			"unknown altered"},
 		"altered": {func(c *overview.Collected) {
 			c.Members[1].Report.Report = bytes.Replace(c.Members[1].Report.Report, []byte(`"backup",`), nil, 1)
 		}, "unknown altered"},
 		"own key":      {replace(same, n.Keys["m00"]), "unknown bad-certificate"},
 		"another root": {replace(same, stranger.Keys["m01"]), "unknown bad-certificate"},
 		"former key":   {replace(same, n.NewKey("m01")), "unknown replaced-key"},
-		"replayed":     {replace(func(r *overview.Report) { r.Challenge = overview.NewChallenge() }, own), "unknown replayed"},
+		"replayed": {replace(func(r *overview.Report) { r.Challenge = overview.NewChallenge() }, own),
+			"unknown replayed"},
 		"other ledger": {replace(func(r *overview.Report) { r.Origin = "other" }, own), "unknown replayed"},
 		"old":          {replace(func(r *overview.Report) { r.At = r.At.Add(-time.Hour) }, own), "unknown wrong-time"},
-		"escape":       {replace(func(r *overview.Report) { r.NotReady = []string{"\x1b[2J"} }, own), "unknown malformed"},
+		"escape": {replace(func(r *overview.Report) { r.NotReady = []string{"\x1b[2J"} }, own),
+			"unknown malformed"},
 		"invented reason": {func(c *overview.Collected) {
 			c.Members[1] = overview.Gathered{Department: "m01", Missing: "\x1b[2J"}
 		}, "unknown withheld"},
@@ -115,7 +121,8 @@ func TestFindingsComeMostUrgentFirst(t *testing.T) {
 	now := n.Check.Now
 	var rules []overview.Dated
 	for i := range 200 {
-		rules = append(rules, overview.Dated{Kind: "rule", At: now.Add(36 * day), Count: 1, Names: []string{fmt.Sprint("r", i)}})
+		rules = append(rules, overview.Dated{Kind: "rule", At: now.Add(36 * day), Count: 1,
+			Names: []string{fmt.Sprint("r", i)}})
 	}
 	root := overview.Dated{Kind: "root", At: now.Add(50 * day), Count: 1, Authority: true}
 	c := collect(n, func(r *overview.Report) {
@@ -146,7 +153,8 @@ func TestFindingsComeMostUrgentFirst(t *testing.T) {
 		o := overview.Verify(c, n.Check, overview.DefaultPeriod)
 		expect(t, o, want...)
 		f := o.Findings[slices.Index(want, "m01 expiring rule")]
-		if f.Source != source || f.Count != 200 || !strings.HasPrefix(f.Problem().EN, "Rule (r0, r1, r10, … 200 in all)") {
+		if f.Source != source || f.Count != 200 || !strings.HasPrefix(f.Problem().EN,
+			"Rule (r0, r1, r10, … 200 in all)") {
 			t.Errorf("%+v: %s", f, f.Problem().EN)
 		}
 		if o.Members[0].State != overview.StateFine || o.Members[1].State != overview.StateAction {

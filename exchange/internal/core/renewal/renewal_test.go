@@ -230,7 +230,8 @@ func TestRefusedReplies(t *testing.T) {
 	}
 	both := f.trust()
 	both.WebCA = append(bytes.Clone(stranger.webCA), f.webCA...)
-	wantError(t, "a second CA in the file", check(must(r.Reply(sign, enc, stranger.web(r.WebKey, r.WebHosts...))), r, both),
+	wantError(t, "a second CA in the file", check(must(r.Reply(sign, enc, stranger.web(r.WebKey, r.WebHosts...))), r,
+		both),
 		"not from the present web CA")
 	f.draft.SignCSR, f.draft.EncCSR = csrs(dept)
 	next := must(ReadRequest(must(f.draft.Sign(f.present.Sign))))

@@ -32,7 +32,8 @@ type Courier struct{ Installer }
 func (c Courier) Answer(ctx context.Context, _ exchange.Dept, body []byte) ([]byte, error) {
 	var m message
 	if err := canon.Unmarshal(body, &m); err != nil {
-		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Msg: "malformed message", Err: err}
+		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Msg: "malformed message",
+			Err: err}
 	}
 	resp, err := c.answer(ctx, m)
 	if err != nil {

@@ -48,7 +48,8 @@ func (in Installer) Install(ctx context.Context, file []byte) (renewal.Outcome, 
 	isolated := expired(h.ID, h.Clock())
 	if h.Mode == host.Passive && !isolated {
 		return "", &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeStandby,
-			Msg: "this host is not the active one", Hint: "run the command on the active host; see xinqiao standby status"}
+			Msg:  "this host is not the active one",
+			Hint: "run the command on the active host; see xinqiao standby status"}
 	}
 	var outcome renewal.Outcome
 	err = change(ctx, h.Config, func(p *Pending) (err error) {

@@ -26,10 +26,12 @@ func TestHoldingsDoNotWaitForFrozenHolder(t *testing.T) {
 			t.Helper()
 			began := time.Now()
 			h := ask(t.Context(), []exchange.Dept{"m01", "m02", "m02", "stranger"})
-			if got := h.Data("m01", "aa/bb"); time.Since(began) != wait || got.Reason != why || got.Unknown() != (why != "") {
+			if got := h.Data("m01", "aa/bb"); time.Since(began) != wait || got.Reason != why ||
+				got.Unknown() != (why != "") {
 				t.Errorf("got %+v after %v, want the reason %q after %v", got, time.Since(began), why, wait)
 			}
-			if h.Data("m02", "aa/bb").State != overview.ItemServed || h.Data("m02", "aa/cc").Reason != overview.Unlisted ||
+			if h.Data("m02", "aa/bb").State != overview.ItemServed ||
+				h.Data("m02", "aa/cc").Reason != overview.Unlisted ||
 				h.Data("stranger", "aa/bb").Reason != overview.NotAsked {
 				t.Errorf("the others: %+v", h)
 			}

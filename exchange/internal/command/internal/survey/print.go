@@ -83,7 +83,10 @@ func itemFaults(r *overview.Report) string {
 	if !slices.Contains(r.Determined, overview.PartItems) {
 		return "?"
 	}
-	faulty := cli.Filter(r.Items, func(i overview.Item) bool { return i.State != overview.ItemServed || i.Questions > 0 })
+	faulty := cli.Filter(r.Items, func(i overview.Item) bool {
+		return i.State != overview.ItemServed ||
+			i.Questions > 0
+	})
 	return fmt.Sprintf("%d/%d", len(faulty), len(r.Items))
 }
 

@@ -41,7 +41,8 @@ type Network struct {
 // New returns a network with its own root.
 func New(t T, members int) *Network {
 	n := &Network{t: t, Keys: map[exchange.Dept]Key{}, fingerprints: map[exchange.Dept]string{},
-		Check: overview.Check{Engine: gm.Emmansun(), Origin: "test", Challenge: overview.NewChallenge(), Now: time.Now()}}
+		Check: overview.Check{Engine: gm.Emmansun(), Origin: "test", Challenge: overview.NewChallenge(),
+			Now: time.Now()}}
 	keys, err := keyring.Generate(n.Check.Engine)
 	n.must(err)
 	n.ca, _, err = cert.NewCA("root", keys.TLSSigner(), n.Check.Now, 48*time.Hour)
@@ -69,7 +70,8 @@ func (n *Network) NewKey(dept exchange.Dept) Key {
 	keys, err := keyring.Generate(n.Check.Engine)
 	n.must(err)
 	chain, err := n.ca.Issue(
-		cert.Request{Dept: string(dept), Usage: cert.Signing, Key: keys.SignPublic(), Lifetime: 24 * time.Hour}, n.Check.Now)
+		cert.Request{Dept: string(dept), Usage: cert.Signing, Key: keys.SignPublic(), Lifetime: 24 * time.Hour},
+		n.Check.Now)
 	n.must(err)
 	return Key{keys, chain}
 }
