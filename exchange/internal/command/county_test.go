@@ -135,11 +135,13 @@ func (c county) admitsAndReviews() {
 	c.expect(countySubmit+"begun.xq", "committed (catalogue review of holder)")
 	whole := c.expect(countySubmit+"outbox.json", "committed (membership of first)",
 		"committed (certificates of second)")
-	if again := c.expect("xinqiao authority submit outbox.json --config xinqiao-trial/holder/node.yaml"); again != whole {
+	again := c.expect("xinqiao authority submit outbox.json --config xinqiao-trial/holder/node.yaml")
+	if again != whole {
 		c.t.Errorf("a repeated submission prints\n%s\nafter\n%s", again, whole)
 	}
 	for _, dept := range []string{"first", "second"} {
-		c.expect(fmt.Sprintf("xinqiao join --config %s/node.yaml --admin-keys %[1]s-keys --from xinqiao-trial/%[1]s.reply",
+		c.expect(fmt.Sprintf("xinqiao join --config %s/node.yaml --admin-keys %[1]s-keys "+
+			"--from xinqiao-trial/%[1]s.reply",
 			dept))
 		serveProcess(c.t, filepath.Join(c.dir, dept))
 	}

@@ -82,13 +82,14 @@ func (c counter) outdatedOrders(t *testing.T) {
 	overtaken := must(c.Nodes[demodata.Zhujian].Components().Cluster.Snapshot(t.Context()))(t)
 	overtaken.Seq--
 	for cause, snapshot := range map[string]governance.Snapshot{
-		"not signed by a member":   replaced,
-		"the ledger has its frame": overtaken,
+		"not signed by a member": replaced,
+		"an outdated snapshot":   overtaken,
 	} {
 		order := signRenewal(t, c.Cluster, snapshot)
 		for _, dept := range c.Running() {
 			_, err := admin.SubmitOrder().Call(t.Context(), c.Admin(t, dept), order)
-			if text := fmt.Sprint(err); !strings.Contains(text, "sign again") || !strings.Contains(text, cause) {
+			if text := fmt.Sprint(err); !strings.Contains(text, "sign again") || !strings.Contains(text, cause) ||
+				strings.Contains(text, "ledger.") {
 				t.Fatalf("%s: got %v, want a rejection with %q", dept, err, cause)
 			}
 		}

@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	"xinqiao/exchange"
@@ -82,7 +83,7 @@ func bureauRefusal(ctx context.Context, err error) error {
 	case known != nil && known.Code != "":
 		return known
 	case known != nil && known.Kind != exchange.Internal:
-		return invalid(exchange.CodeField, "", "%s; %s", known.Msg, known.Hint)
+		return invalid(exchange.CodeField, "", "%s", strings.TrimSuffix(known.Msg+"; "+known.Hint, "; "))
 	case errors.Is(err, governance.ErrOrder):
 		return invalid(exchange.CodeField, "/file", "%s", err)
 	}

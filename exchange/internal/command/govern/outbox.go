@@ -89,7 +89,8 @@ func (s *submission) record(cmd *cobra.Command, node bureau.Node, orders [][]byt
 			}
 			if r.Result != ledger.Committed.String() && failure == nil {
 				failure = cli.Hint(exchange.Errorf("entry %s is %s: %s", r.Entry, r.Result, r.Slot),
-					"the snapshot was out of date; fetch a new one (xinqiao authority fetch) and sign that change again")
+					"the snapshot was out of date; fetch a new one (xinqiao authority fetch) "+
+						"and sign that change again")
 			}
 		}
 	}

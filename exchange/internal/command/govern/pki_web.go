@@ -32,7 +32,8 @@ func (f *issueFlags) readWebKey(cmd *cobra.Command) error {
 		return cli.Exit(cli.ExitUsage, cli.Hint(
 			exchange.Errorf("--web needs %s, the public half of the host's HTTPS key: the CA creates no private keys",
 				path),
-			"the department writes it with xinqiao pki csr --web-key FILE; a member can also use xinqiao renew --request"))
+			"the department writes it with xinqiao pki csr --web-key FILE; "+
+				"a member can also use xinqiao renew --request"))
 	}
 	if err != nil {
 		return err

@@ -39,7 +39,8 @@ func (a *answers) prepare(cmd *cobra.Command, decisions []*decision) error {
 	for _, name := range a.accepted {
 		waits := slices.ContainsFunc(decisions, func(d *decision) bool { return d.hasName(name) })
 		if !waits && name != kindReview && name != kindFeatures {
-			return cli.Usagef(cmd, "--accept %s: want review, features, or review/DEPARTMENT for a catalogue that waits",
+			return cli.Usagef(cmd, "--accept %s: want review, features, or review/DEPARTMENT "+
+				"for a catalogue that waits",
 				name)
 		}
 	}

@@ -64,7 +64,8 @@ func noteEntry(cmd *cobra.Command, e governance.CatalogueEntry) {
 		cli.Visible(e.Item), cli.Visible(e.Title), e.Version, cli.Visible(e.Sharing), cli.Visible(e.Grade),
 		render.WithLate(cmd, render.LastDay(cmd, *e.Review), e.Late), cli.Visible(strings.Join(fields, ", ")))
 	for _, r := range e.Rivals {
-		cli.Notef(cmd, "    WARNING: its source is %s, but %s lists %s with the source %s. Art. 19 allows one source.\n",
+		cli.Notef(cmd, "    WARNING: its source is %s, but %s lists %s with the source %s. "+
+			"Art. 19 allows one source.\n",
 			cli.Visible(e.Source), cli.Visible(r.By), cli.Visible(r.Item), cli.Visible(r.Source))
 	}
 }

@@ -85,7 +85,8 @@ func (f *renewFlags) makeRequest(cmd *cobra.Command, cfg host.Config) error {
 	}
 	defer id.Keys.Close()
 	if isLicensed(cfg, id.Credentials.Load().Sign.Key) {
-		return cli.Hint(errors.New("a licensed CA has certified this department's keys, so it must certify the next ones"),
+		return cli.Hint(errors.New("a licensed CA has certified this department's keys, "+
+			"so it must certify the next ones"),
 			"use xinqiao pki csr, and then xinqiao renew without --request; see xinqiao manual operate/renewal")
 	}
 	p, err := renew.Request(cmd.Context(), cfg, id, f.wish, cli.Now(cmd))

@@ -206,7 +206,8 @@ func printMissing(cmd *cobra.Command, r maintain.Restored) {
 		cli.Notef(cmd, "  %s\n", strings.Join(r.MissingFiles, "\n  "))
 	}
 	if len(r.MissingTrustFiles) > 0 {
-		cli.Notef(cmd, "the backup lacks these files; the node starts without them, and the sharing authority has them "+
+		cli.Notef(cmd, "the backup lacks these files; the node starts without them, "+
+			"and the sharing authority has them "+
 			"(trust.json beside its genesis.json, web-ca.pem in its CA directory):\n")
 		cli.Notef(cmd, "  %s\n", strings.Join(r.MissingTrustFiles, "\n  "))
 	}

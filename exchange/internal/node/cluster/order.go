@@ -137,15 +137,8 @@ func (c *Cluster) proposeOrder(ctx context.Context, order []byte, first ledger.I
 		if _, known, err := c.host.Ledger.Lookup(exchange.Authority, first); known || err != nil {
 			return err
 		}
-		if exchange.Is(rejection, exchange.Conflict) {
-			return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeOutdated,
-				Msg:  "the change was signed from an outdated snapshot",
-				Hint: "fetch a new snapshot, and sign the change again"}
-		}
 		if rejection != nil {
-			return fmt.Errorf(
-				"the leader rejected the change; if the snapshot was out of date, sign again with a new one: %w",
-				rejection)
+			return explainRejection(exchange.AsError(rejection))
 		}
 		err := c.Replica.Propose(ctx, order)
 		if err == nil {
@@ -164,6 +157,17 @@ func (c *Cluster) proposeOrder(ctx context.Context, order []byte, first ledger.I
 				"check with xinqiao member list, or submit the same file again at any node: %w", err)
 		}
 	}
+}
+
+// explainRejection tells the signer what to do. It leaves out the codes and operations of the ledger's internals.
+func explainRejection(cause *exchange.Error) error {
+	if cause.Kind == exchange.Conflict {
+		return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeOutdated,
+			Msg: "the change was signed from an outdated snapshot; sign again with a new one"}
+	}
+	why := &exchange.Error{Msg: cause.Msg, Err: cause.Err}
+	return &exchange.Error{Kind: cause.Kind, Hint: cause.Hint, Msg: fmt.Sprintf(
+		"the leader rejected the change (%s); if the snapshot was out of date, sign again with a new one", why)}
 }
 
 // rejectionCause returns why an order whose proposal failed cannot be accepted, or nil if a retry may succeed.
