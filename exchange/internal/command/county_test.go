@@ -115,6 +115,12 @@ func (c county) admitsAndReviews() {
 	c.expect("!"+sign+"people.csv", "people.csv is not a department's request")
 	c.expect("test ! -e outbox.json; test ! -e xinqiao-trial/first.reply")
 
+	issued := c.read("xinqiao-trial/ca/issued")
+	c.expect(fmt.Sprintf(`!printf 'yes\n%s\n\004' | script -qec '%s' /dev/null`, first, sign), "cancelled")
+	if c.read("xinqiao-trial/ca/issued") != issued {
+		c.t.Error("a sitting that was cancelled has issued certificates")
+	}
+
 	// On a terminal: Enter accepts nothing, and a wrong hash is asked again.
 	answers := strings.Join([]string{"", "yes", second, strings.ToUpper(first[:10] + " " + first[10:20]), ""}, `\n`)
 	c.expect(fmt.Sprintf(`printf '%s\n' | script -qec '%s' /dev/null`, answers, sign), "not this request's hash",
@@ -153,7 +159,8 @@ func (c county) admitsAndReviews() {
 
 func (c county) keepsSignedChanges() {
 	const set = "xinqiao member set --standing inbox.json" + countyKeys
-	c.expect(set + "first --name 第一 --out outbox.json") // its earlier content is submitted
+	c.expect(set + "first --name 第一 --out outbox.json")          // its earlier content is submitted
+	c.expect(`sed -i '1s/^/\xef\xbb\xbf/; s/$/\r/' outbox.json`) // it goes through Windows mail
 	c.expect("!"+set+"second --name 第二 --out outbox.json", "outbox.json has a signed change")
 	c.expect("!"+set+"second --name 第二 --out bureau.token", "is not a signed change of this ledger")
 	c.expect("!"+set+"first --name 其他 --out outbox.json --append", "already changes")
@@ -242,7 +249,7 @@ func (c county) renews() {
 	c.eventually(countyFetch, "renewal requests 1")
 	c.replaceRenewals(real, c.read("thief/holder.request"))
 	replayed := signForged + " --request-sm3 " + stolen + " second/second.request --request-sm3 " + byFile
-	c.expect("!"+replayed, "not made with the certificate that the ledger has for holder now",
+	c.expect("!"+replayed, "not made with the certificate that the ledger has for holder now", "several such requests",
 		"Send xinqiao-trial/second.reply")
 	c.expect("test ! -e forged-outbox.json")
 	c.expect("xinqiao renew --config second/node.yaml --from xinqiao-trial/second.reply", "are installed")

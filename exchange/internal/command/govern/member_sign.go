@@ -304,6 +304,8 @@ data until the authority sets new ones with xinqiao member set.`,
 			if err := snapshot.NoteBreakage(cmd, s, impact.Withdrawal(was.Department)); err != nil {
 				return err
 			}
+			cli.Notef(cmd, "Every endpoint that calls %s stops working too. Only those in a signed list of systems, "+
+				"or at the snapshot's node, can be named here.\n", args[0])
 			if cli.Flag(cmd, "keyring") == "" {
 				cli.Notef(cmd, "Nothing was signed. To sign, add --keyring and --out.\n")
 				return nil

@@ -138,7 +138,7 @@ func (s *submission) deliver(cmd *cobra.Command, node bureau.Node, replies []gov
 			outcome, err := node.Deliver(cmd.Context(), reply.File)
 			s.Renewals[i] = delivery{Department: reply.Department, Outcome: outcome}
 			if err != nil {
-				s.Renewals[i].Error = cli.OneLine(cli.ErrorText(cli.LocaleOf(cmd), err))
+				s.Renewals[i].Error = whyUndelivered(cmd, err)
 			}
 		})
 	}
@@ -158,6 +158,18 @@ func (s *submission) deliver(cmd *cobra.Command, node bureau.Node, replies []gov
 	}
 	return cli.Hint(exchange.Errorf("renewals that were not installed: %s", cli.CommaList(failed)),
 		"once the cause is fixed, submit the same file again")
+}
+
+// whyUndelivered leaves out the node's hint, which is about retrying an exchange.
+func whyUndelivered(cmd *cobra.Command, err error) string {
+	e := exchange.AsError(err)
+	switch {
+	case e.Code == exchange.CodePeerDown:
+		return cli.Sprintf(cmd, "its node cannot be reached")
+	case e.Code == "":
+		return cli.OneLine(cli.LocaleOf(cmd).Translate(err))
+	}
+	return cli.OneLine(cli.LocaleOf(cmd).Text(strings.TrimPrefix(e.Msg, string(e.Code)+" ")))
 }
 
 func (d delivery) describe(cmd *cobra.Command) (text string, delivered bool) {

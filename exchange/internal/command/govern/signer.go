@@ -100,23 +100,33 @@ func (s *signer) checkApplicant(a *applicant) error {
 	return votersAfter(s.cmd, s.snapshot, a.Dept, true)
 }
 
-// admit issues an applicant's certificates, and signs its membership.
-func (s *signer) admit(a *applicant) error {
+// ledgerCA opens the CA for admissions, and checks that it and the files for the replies belong to the snapshot's
+// ledger.
+func (s *signer) ledgerCA() (*ca.Store, error) {
 	documents, err := ledgerDocuments(s.dir)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	g, err := governance.ParseGenesis([]byte(documents[pki.GenesisFile]))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	store, err := s.openCA(s.ca)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if g.Origin != s.snapshot.Origin || g.Root != rootPEM(store) {
-		return cli.Hint(errors.New("the CA, the snapshot and genesis.json do not belong to one ledger"),
+		return nil, cli.Hint(errors.New("the CA, the snapshot and genesis.json do not belong to one ledger"),
 			"check --ca and --dir")
+	}
+	return store, nil
+}
+
+// admit issues an applicant's certificates, and signs its membership.
+func (s *signer) admit(a *applicant) error {
+	store, err := s.ledgerCA()
+	if err != nil {
+		return err
 	}
 	if err := s.certify(store, a, cli.Now(s.cmd)); err != nil {
 		return err

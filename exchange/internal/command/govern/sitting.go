@@ -43,14 +43,18 @@ type decision struct {
 	hash  string // that the department must confirm by telephone, if any
 	// inInbox and inFile say how a renewal request has come.
 	inInbox, inFile bool
-	// examine shows what would be signed, or says why it cannot be. It sees the decisions that were signed before it.
+	// examine shows what would be signed, or says why it cannot be. It sees the decisions that were accepted before it.
 	examine func() (proposal, error)
+	sign    func() error // set once the signer has accepted
+	refusal error
 }
 
 // A proposal is a decision that has been examined.
 type proposal struct {
 	newHosts []string // names for certificates that nobody has approved yet
-	sign     func() error
+	// reserve, if set, makes the decisions that follow take an accepted one into account.
+	reserve func()
+	sign    func() error
 }
 
 // The kinds of decisions.
@@ -125,21 +129,14 @@ func (s *sitting) run(inbox string, requests []string) (err error) {
 		return err
 	}
 	noteSilent(s.cmd, s.inbox)
-	var refusals []error
-	for i, d := range s.decisions {
-		cli.Notef(s.cmd, "\n[%d/%d] %s\n", i+1, len(s.decisions), d.title)
-		refusal, err := s.decide(d)
-		if err != nil {
-			return err
-		}
-		if refusal != nil && s.answers.names(d) {
-			refusals = append(refusals, exchange.Errorf("%s: %w", d.title, refusal))
-		}
+	if err := s.askAll(); err != nil {
+		return err
 	}
+	refusals := s.signAccepted()
 	if err := noteOtherDecisions(s.cmd, s.snapshot, inbox); err != nil {
 		return err
 	}
-	return errors.Join(s.finish(), errors.Join(refusals...))
+	return errors.Join(s.finish(), refusals)
 }
 
 // open opens the keyring and the CAs, so that a wrong passphrase shows before the first telephone call.
@@ -158,31 +155,72 @@ func (s *sitting) open() error {
 	return nil
 }
 
-// decide examines one decision, and signs it if the signer accepts. A refusal concerns this decision alone, and an
-// error ends the sitting before anything is written.
-func (s *sitting) decide(d *decision) (refusal, err error) {
+// askAll shows each decision, and notes the signer's answer. It signs and issues nothing, so the signer can still
+// cancel.
+func (s *sitting) askAll() error {
+	unreserved := s.snapshot
+	defer func() { s.snapshot = unreserved }()
+	for i, d := range s.decisions {
+		cli.Notef(s.cmd, "\n[%d/%d] %s\n", i+1, len(s.decisions), d.title)
+		rival := func(o *decision) bool { return o != d && o.Kind == d.Kind && o.Department == d.Department }
+		if slices.ContainsFunc(s.decisions, rival) {
+			cli.Notef(s.cmd, "  WARNING: there are several such requests in this department's name. Ask it why.\n")
+		}
+		if err := s.ask(d); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// ask returns an error only if the sitting must end. A refusal concerns one decision alone.
+func (s *sitting) ask(d *decision) error {
 	d.State = stateSkipped
 	p, refusal := d.examine()
-	if refusal == nil {
-		accepted, err := s.answers.accept(d)
-		if err != nil || !accepted {
-			return nil, err
-		}
-		if refusal, err = s.answers.approveHosts(p.newHosts); err != nil {
-			return nil, err
-		}
+	if refusal != nil {
+		s.refuse(d, refusal)
+		return nil
 	}
-	if refusal == nil {
-		refusal = p.sign()
+	accepted, err := s.answers.accept(d)
+	if err != nil || !accepted {
+		return err
 	}
-	if refusal == nil {
-		d.State = stateSigned
-		return nil, nil
+	approved, err := s.answers.approveHosts(p.newHosts)
+	if err != nil {
+		return err
 	}
+	if !approved {
+		s.refuse(d, unapprovedNames(p.newHosts))
+		return nil
+	}
+	if p.reserve != nil {
+		p.reserve()
+	}
+	d.sign = p.sign
+	return nil
+}
+
+func (s *sitting) refuse(d *decision, why error) {
 	d.State = stateRefused
-	d.Reason = cli.OneLine(cli.LocaleOf(s.cmd).Translate(refusal))
-	cli.Notef(s.cmd, "  Not signed: %s\n", cli.ErrorText(cli.LocaleOf(s.cmd), refusal))
-	return refusal, nil
+	d.Reason = cli.OneLine(cli.LocaleOf(s.cmd).Translate(why))
+	d.refusal = exchange.Errorf("%s: %w", d.title, why)
+	cli.Notef(s.cmd, "  Not signed: %s\n", cli.ErrorText(cli.LocaleOf(s.cmd), why))
+}
+
+// signAccepted signs what the signer has accepted. It returns the refusals of what the signer wanted to sign.
+func (s *sitting) signAccepted() (refusals error) {
+	for _, d := range s.decisions {
+		if d.sign != nil {
+			d.State = stateSigned
+			if err := d.sign(); err != nil {
+				s.refuse(d, err)
+			}
+		}
+		if d.sign != nil || s.answers.names(d) {
+			refusals = errors.Join(refusals, d.refusal)
+		}
+	}
+	return refusals
 }
 
 // finish writes the replies before the outbox. If it is interrupted between them, the sitting can simply be repeated.

@@ -94,20 +94,18 @@ func (a *answers) accept(d *decision) (bool, error) {
 	}
 }
 
-// approveHosts returns a refusal unless the signer approves host names that are new to a department's certificates.
-func (a *answers) approveHosts(hosts []string) (refusal, err error) {
-	if len(hosts) == 0 {
-		return nil, nil
+// approveHosts reports whether the signer approves the host names that are new to a department's certificates.
+func (a *answers) approveHosts(hosts []string) (bool, error) {
+	if len(hosts) == 0 || a.prompt == nil {
+		return len(hosts) == 0, nil
 	}
-	if a.prompt != nil {
-		approved, err := a.confirm(cli.Sprintf(a.command,
-			"Do these names belong to the department's node: %s? Enter yes or no.", cli.CommaList(hosts)))
-		if approved || err != nil {
-			return nil, err
-		}
-	}
+	return a.confirm(cli.Sprintf(a.command, "Do these names belong to the department's node: %s? Enter yes or no.",
+		cli.Visible(cli.CommaList(hosts))))
+}
+
+func unapprovedNames(hosts []string) error {
 	return cli.Hintf(exchange.Errorf("the request has host names that are not approved: %s", cli.CommaList(hosts)),
-		"if these names belong to the department's node, approve them: --host %s", strings.Join(hosts, " --host ")), nil
+		"if these names belong to the department's node, approve them: --host %s", strings.Join(hosts, " --host "))
 }
 
 // confirm asks until the answer is yes or no.

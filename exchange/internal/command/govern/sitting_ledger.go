@@ -1,6 +1,7 @@
 package govern
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"xinqiao/exchange/internal/command/internal/cli"
 	"xinqiao/exchange/internal/command/internal/render"
 	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
@@ -61,13 +63,21 @@ func noteEntry(cmd *cobra.Command, e governance.CatalogueEntry) {
 		}
 	}
 	cli.Notef(cmd, "  %s: %s, version %d\n    sharing: %s; grade: %s; review by %s\n    fields: %s\n",
-		cli.Visible(e.Item), cli.Visible(e.Title), e.Version, cli.Visible(e.Sharing), cli.Visible(e.Grade),
+		cli.Visible(e.Item), cli.Visible(e.Title), e.Version, codeName(cmd, string(e.Sharing)),
+		codeName(cmd, string(e.Grade)),
 		render.WithLate(cmd, render.LastDay(cmd, *e.Review), e.Late), cli.Visible(strings.Join(fields, ", ")))
 	for _, r := range e.Rivals {
 		cli.Notef(cmd, "    WARNING: its source is %s, but %s lists %s with the source %s. "+
 			"Art. 19 allows one source.\n",
 			cli.Visible(e.Source), cli.Visible(r.By), cli.Visible(r.Item), cli.Visible(r.Source))
 	}
+}
+
+// codeName returns what people call a kind of sharing or a grade of data.
+func codeName(cmd *cobra.Command, code string) string {
+	names := map[string]string{"unconditional": "无条件共享", "conditional": "有条件共享", "denied": "不予共享",
+		"general": "一般数据", "important": "重要数据"}
+	return lang.Text{ZH: cmp.Or(names[code], cli.Visible(code)), EN: cli.Visible(code)}.In(cli.LocaleOf(cmd).Language())
 }
 
 func (s *sitting) gatherFeatures() {

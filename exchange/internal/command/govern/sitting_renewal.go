@@ -63,7 +63,6 @@ func (s *sitting) renewalOf(r renewal.Request) *decision {
 		if err != nil {
 			return err
 		}
-		s.renewed[r.Dept] = true
 		if d.inFile {
 			d.Reply = replyPath(s.dir, r.Dept)
 			s.files = append(s.files, replyFile{d.Reply, reply.File})
@@ -84,7 +83,8 @@ func (s *sitting) renewalOf(r renewal.Request) *decision {
 		}
 		cli.Notef(s.cmd, "  requested %s; the present certificates end %s, and the new ones in %d days\n",
 			cli.LocalTime(r.Made), cli.LocalTime(present.NotAfter), ca.Days)
-		return proposal{s.noteHosts(slices.Concat(r.Sign.Hosts, r.Enc.Hosts, r.WebHosts), known), sign}, nil
+		newHosts := s.noteHosts(slices.Concat(r.Sign.Hosts, r.Enc.Hosts, r.WebHosts), known)
+		return proposal{newHosts, func() { s.renewed[r.Dept] = true }, sign}, nil
 	}
 	s.decisions = append(s.decisions, d)
 	return d

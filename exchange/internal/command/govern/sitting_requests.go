@@ -84,6 +84,10 @@ func (s *sitting) addAdmission(request joinfile.File) error {
 	m := a.Member
 	d := &decision{Kind: kindAdmission, Department: a.Dept, hash: a.fingerprint,
 		title: cli.Sprintf(s.cmd, "Admit %s", named(s.cmd, lang.Text{ZH: m.Name, EN: m.NameEN}, a.Dept))}
+	reserve := func() { // its ID, addresses and vote
+		s.snapshot.Members = append(slices.Clip(s.snapshot.Members),
+			governance.SnapshotMember{Department: a.Dept, Member: m, Active: true})
+	}
 	sign := func() error {
 		err := s.admit(a)
 		if err == nil {
@@ -95,13 +99,13 @@ func (s *sitting) addAdmission(request joinfile.File) error {
 		if err := s.checkApplicant(a); err != nil {
 			return proposal{}, err
 		}
-		if _, err := s.openCA(s.ca); err != nil {
+		if _, err := s.ledgerCA(); err != nil {
 			return proposal{}, err
 		}
 		cli.Notef(s.cmd, "  %s / %s, %s\n  raft %s, peer %s, vote %v\n", cli.Visible(m.Name), cli.Visible(m.NameEN),
 			cli.Visible(m.USCC), cli.Visible(m.Raft), cli.Visible(m.Peer), m.Voter)
 		newHosts := s.noteHosts(slices.Concat(a.sign.Hosts, a.enc.Hosts), hostsOf(m))
-		return proposal{newHosts, sign}, render.Administrators(s.cmd, s.cmd.ErrOrStderr(), m.Administrators)
+		return proposal{newHosts, reserve, sign}, render.Administrators(s.cmd, s.cmd.ErrOrStderr(), m.Administrators)
 	}
 	s.decisions = append(s.decisions, d)
 	return nil

@@ -33,17 +33,14 @@ type RenewalReply struct {
 	File       []byte        `json:"file"`
 }
 
-// Encode returns the outbox as a file. A single change is written bare, as nodes of every release read it.
+// Encode returns the outbox as JSON.
 func (o Outbox) Encode() ([]byte, error) {
-	if len(o.Orders) == 1 && len(o.Replies) == 0 {
-		return o.Orders[0], nil
-	}
 	o.Format = outboxFormat
 	b, err := json.MarshalIndent(o, "", "  ")
 	return append(b, '\n'), err
 }
 
-// ReadOutbox decodes what Encode returned. It verifies no signature: the nodes do that.
+// ReadOutbox decodes what Encode returned, or a single order. It verifies no signature: the nodes do that.
 func ReadOutbox(file []byte) (Outbox, error) {
 	if _, err := OrderEntries(file); err == nil {
 		return Outbox{Orders: [][]byte{file}}, nil

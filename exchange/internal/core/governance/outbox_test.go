@@ -72,9 +72,9 @@ func TestUnsubmitted(t *testing.T) {
 func TestOutboxFile(t *testing.T) {
 	t.Parallel()
 	_, after, _ := signedAhead(t)
-	single, err := Outbox{Orders: after.Ahead()[:1]}.Encode()
-	if _, bare := OrderEntries(single); err != nil || bare != nil {
-		t.Errorf("one change is not written as earlier releases read it: %v, %v", err, bare)
+	single := after.Ahead()[0]
+	if box, err := ReadOutbox(single); err != nil || !reflect.DeepEqual(box.Orders, [][]byte{single}) {
+		t.Errorf("a single order: %v", err)
 	}
 	file, err := Outbox{Orders: after.Ahead()}.Encode()
 	if err != nil {
@@ -94,10 +94,9 @@ func TestOutboxFile(t *testing.T) {
 
 func FuzzReadOutbox(f *testing.F) {
 	before, after, _ := signedAhead(f)
-	for _, orders := range [][][]byte{after.Ahead(), after.Ahead()[:1]} {
-		file, _ := Outbox{Orders: orders}.Encode()
-		f.Add(file)
-	}
+	whole, _ := Outbox{Orders: after.Ahead()}.Encode()
+	f.Add(whole)
+	f.Add(after.Ahead()[0])
 	f.Fuzz(func(t *testing.T, file []byte) {
 		box, err := ReadOutbox(file)
 		if err != nil {

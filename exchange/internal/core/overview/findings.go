@@ -33,7 +33,7 @@ const (
 	KindUnknown       Kind = "unknown" // a Reason
 	KindNotReady      Kind = "not-ready"
 	KindExpired       Kind = "expired"       // what has expired, such as "https"
-	KindCallsFailing  Kind = "calls-failing" // "requester" or "holder"
+	KindCallsFailing  Kind = "calls-failing" // "requester", "holder" or "denied"
 	KindItemHeld      Kind = "item-held"
 	KindItemFailing   Kind = "item-failing"
 	KindItemStale     Kind = "item-stale"   // ItemStale or ItemTooOld
@@ -171,6 +171,9 @@ func (x *finder) addMember(m Member, newestVersion string) {
 	}
 	x.addCalls(r, "requester", r.Calls.Asked)
 	x.addCalls(r, "holder", r.Calls.Answered)
+	if r.Calls.DeniedInARow >= manyInARow {
+		x.add(Finding{Kind: KindCallsFailing, Detail: "denied", Member: dept, Count: r.Calls.DeniedInARow})
+	}
 	x.addItems(r)
 	x.addBackup(r)
 	x.addDeadlines(dept, r.Deadlines, FromReport)

@@ -131,6 +131,7 @@ func TestFindingsComeMostUrgentFirst(t *testing.T) {
 		r.LastBackup = now.Add(-27 * time.Hour)
 		r.Determined = []overview.Part{overview.PartBackup, overview.PartItems, overview.PartExpiries}
 		r.Calls.Asked = overview.Tally{Total: 2, Failed: 2}
+		r.Calls.DeniedInARow = 10
 		r.Calls.Answered = overview.Tally{Total: 9000, Failed: 10, InARow: 10}
 		r.Items = []overview.Item{{Item: "aa/held", State: overview.ItemHeld}, {Item: "aa/new", State: "later"},
 			{Item: "aa/down", State: overview.ItemFailing}, {Item: "aa/asks", State: overview.ItemServed, Questions: 2},
@@ -140,7 +141,8 @@ func TestFindingsComeMostUrgentFirst(t *testing.T) {
 			overview.Dated{Kind: "roster", At: now.Add(61 * day)}, overview.Dated{Kind: "crl", At: now.Add(20 * day)}))
 		r.Overdue = []overview.Dated{{Kind: overview.OverdueCorrection, At: now.Add(-day), Count: 2}}
 	})
-	want := []string{"m01 not-ready", "m01 expired https", "m01 calls-failing holder", "m01 calls-failing requester",
+	want := []string{"m01 not-ready", "m01 expired https", "m01 calls-failing denied",
+		"m01 calls-failing holder", "m01 calls-failing requester",
 		"m01 item-held", "m01 item-failing", "m01 item-stale too-old", "m01 item-stale stale", "m01 undetermined items",
 		"m01 undetermined overdue", "m01 backup old", "m01 overdue correction", "m01 expiring rule",
 		"authority expiring root", "m01 item-questions", "m01 old-version"}

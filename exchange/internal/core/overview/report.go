@@ -7,7 +7,7 @@
 // report names all members with their certificates, and repeats what the ledger says about its own member.
 //
 // Every member may read every report. So a report has only codes, counts and times: no text from a source, nothing
-// about a person, and no count of denials or absences.
+// about a person, and no count of denials or absences by item.
 package overview
 
 import (
@@ -60,7 +60,12 @@ type Calls struct {
 	Since    time.Time `json:"since,omitzero"`
 	Asked    Tally     `json:"asked"`    // as requester
 	Answered Tally     `json:"answered"` // as holder
+	// DeniedInARow counts its requests since the last one that was permitted. It is 0 a day after the last denial.
+	DeniedInARow int `json:"deniedInARow,omitempty"`
 }
+
+// manyInARow is how many failures or denials in a row need action.
+const manyInARow = 10
 
 // A Tally counts the exchanges in one role.
 type Tally struct {
@@ -72,7 +77,7 @@ type Tally struct {
 // Failing reports whether the failures need action: every call has failed, or at least five calls and 5%, or the last
 // ten. The last rule shows a new outage at a busy node.
 func (t Tally) Failing() bool {
-	return t.Failed > 0 && t.Failed >= t.Total || t.Failed >= 5 && t.Failed >= t.Total/20 || t.InARow >= 10
+	return t.Failed > 0 && t.Failed >= t.Total || t.Failed >= 5 && t.Failed >= t.Total/20 || t.InARow >= manyInARow
 }
 
 // ItemState says whether a holder can serve an item.

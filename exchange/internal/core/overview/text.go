@@ -73,7 +73,7 @@ func (f Finding) fill(l lang.Language, key string) string {
 		detail = Reason(f.Detail).Text()
 	}
 	return strings.NewReplacer("{what}", detail.In(l), "{which}", f.which(l), "{names}", f.names(l),
-		"{day}", day(f.At), "{time}", f.At.In(exchange.Zone()).Format("2006-01-02 15:04"), "{due}", date,
+		"{day}", day(f.At), "{time}", f.At.In(exchange.Zone()).Format("2006-01-02 15:04 -07:00"), "{due}", date,
 		"{data}", data, "{count}", strconv.Itoa(f.Count), "{total}", strconv.Itoa(f.Total),
 	).Replace(messages.Lookup(key).In(l))
 }

@@ -38,7 +38,8 @@ func decodeReport(body []byte) (r Report, ok bool) {
 	}
 	_, listsItself := r.Members[r.Department]
 	return r, listsItself && len(r.Members) <= maxMembers && len(r.Items) <= MaxItems && isCode(r.Version) &&
-		areCodes(r.NotReady, 32) && r.Calls.Asked.valid() && r.Calls.Answered.valid() && r.Deadlines.valid()
+		areCodes(r.NotReady, 32) && r.Calls.Asked.valid() && r.Calls.Answered.valid() &&
+		isCount(r.Calls.DeniedInARow) && r.Deadlines.valid()
 }
 
 func (t Tally) valid() bool {

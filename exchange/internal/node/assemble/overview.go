@@ -10,9 +10,11 @@ import (
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/overview"
 	"xinqiao/exchange/internal/node/expiry"
+	"xinqiao/exchange/internal/node/host"
 	"xinqiao/exchange/internal/node/metrics"
 	"xinqiao/exchange/internal/node/sources"
 	"xinqiao/exchange/internal/node/survey"
+	"xinqiao/ledger"
 )
 
 // Overview is the survey of all members.
@@ -36,6 +38,11 @@ func NewOverview(b Base, src *sources.Set, oversight Oversight, calls *metrics.D
 			h.Log.Warn(warning, "err", err)
 		}
 	}
+	noteDecision := func(t ledger.VerifiedLeaf) {
+		if a := t.Entry.Access; a != nil && a.Requester == h.Config.Department && t.Leaf.Result == ledger.Committed {
+			calls.NoteDecision(t.Index, t.Leaf.At(), a.Outcome == exchange.Refused)
+		}
+	}
 	reporter := survey.NewReporter(survey.ReporterConfig{Host: h, Member: b.Member, Publisher: b.Publisher,
 		Sources: src, Consents: b.Consents, Reviews: oversight.Reviews, Expiries: expiries, NotReady: notReady,
 		Calls: calls.Calls})
@@ -56,7 +63,8 @@ func NewOverview(b Base, src *sources.Set, oversight Oversight, calls *metrics.D
 	return Overview{Surveyor: surveyor, Part: Part{
 		Early: []Early{{surveyor.Run, "it only reads, and is needed most when the node is isolated or upgrading"},
 			{saveCalls, "it writes a file that is not among the records"}},
-		Metrics: surveyor.Sample,
+		Subscribers: []host.Subscriber{{Entry: noteDecision}},
+		Metrics:     surveyor.Sample,
 		Mount: func(f *Frontends) {
 			f.Peer.Report = reporter.Answer
 			f.API.Overview = surveyor.Collect

@@ -38,7 +38,11 @@ func (v *Inventory) read(ctx context.Context, now time.Time, depts ...exchange.D
 		s = snapshot{stamp: stamp{hour: now.Truncate(time.Hour).Unix()}, parts: v.host.Ledger.PartSource()}
 		var facts []*ledger.Fact
 		for _, dept := range depts {
-			facts = append(facts, view.GrantsOf(dept)...)
+			for _, g := range view.GrantsOf(dept) {
+				if isMember(view, g.Provider) && isMember(view, g.Grantee) { // otherwise nobody can renew it
+					facts = append(facts, g)
+				}
+			}
 			for _, t := range []ledger.FactType{ledger.FactBaseline, ledger.FactCert, ledger.FactMember,
 				ledger.FactRules, ledger.FactRestrictions, ledger.FactRoster, ledger.FactMatters} {
 				facts = append(facts, view.Fact(t, string(dept)))
@@ -53,6 +57,11 @@ func (v *Inventory) read(ctx context.Context, now time.Time, depts ...exchange.D
 		return nil
 	})
 	return s, err
+}
+
+func isMember(v *ledger.View, dept exchange.Dept) bool {
+	f := v.Fact(ledger.FactMember, string(dept))
+	return f != nil && f.Active
 }
 
 // addFacts ignores content that does not parse: it is not in effect, and was reported when it was published.

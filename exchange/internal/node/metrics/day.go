@@ -33,6 +33,11 @@ type dayCounts struct {
 	Since  time.Time                   `json:"since"`
 	Hours  map[int64][2]overview.Tally `json:"hours"` // by the hour's start in Unix seconds, and by role
 	InARow [2]int                      `json:"inARow"`
+	// Denials counts this department's requests since the last one that was permitted. Next is the index after the
+	// last entry that it has seen, because a start delivers recent entries again.
+	Denials    int       `json:"denials"`
+	LastDenial time.Time `json:"lastDenial"`
+	Next       uint64    `json:"next"`
 }
 
 // Open continues from the counts in a file. If it cannot read them, it returns the error and starts anew.
@@ -77,6 +82,23 @@ func (d *Day) count(role int, succeeded bool) {
 	d.unsaved = true
 }
 
+// NoteDecision notes the ledger's entry about a request of this department. Every member sees whether it was denied.
+func (d *Day) NoteDecision(index uint64, at time.Time, denied bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if index < d.counts.Next {
+		return
+	}
+	d.counts.Next = index + 1
+	d.unsaved = true
+	if !denied {
+		d.counts.Denials = 0
+		return
+	}
+	d.counts.Denials++
+	d.counts.LastDenial = at
+}
+
 // forget drops the hours that ended over a day ago, or that a wrong clock has put in the future. It returns the
 // start of those that are left.
 func (d *Day) forget() time.Time {
@@ -104,7 +126,11 @@ func (d *Day) Calls() overview.Calls {
 		}
 		sums[role].InARow = min(d.counts.InARow[role], sums[role].Failed)
 	}
-	return overview.Calls{Since: since, Asked: sums[requesterRole], Answered: sums[holderRole]}
+	calls := overview.Calls{Since: since, Asked: sums[requesterRole], Answered: sums[holderRole]}
+	if d.clock().Sub(d.counts.LastDenial) < 24*time.Hour {
+		calls.DeniedInARow = d.counts.Denials
+	}
+	return calls
 }
 
 // Save writes the counts if they have changed. Exchanges do not wait for the disk.

@@ -44,3 +44,23 @@ func TestDaySurvivesARestartAndForgetsOldCalls(t *testing.T) {
 		t.Errorf("with a damaged file: %v, %+v", err, after.Calls())
 	}
 }
+
+func TestDayCountsDenialsInARow(t *testing.T) {
+	now := time.Now()
+	var d Day
+	if err := d.Open(filepath.Join(t.TempDir(), "calls"), func() time.Time { return now }); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 { // a start delivers entries again
+		for index, denied := range []bool{true, false, true, true} {
+			d.NoteDecision(uint64(index), now, denied)
+		}
+	}
+	if got := d.Calls().DeniedInARow; got != 2 {
+		t.Errorf("got %d denials in a row, want 2", got)
+	}
+	now = now.Add(25 * time.Hour)
+	if got := d.Calls().DeniedInARow; got != 0 {
+		t.Errorf("got %d denials after a quiet day", got)
+	}
+}

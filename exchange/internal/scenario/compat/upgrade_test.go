@@ -53,7 +53,12 @@ func TestRollingUpgrade(t *testing.T) {
 	}
 	c.shell(release).run("xinqiao member list --config minzheng/node.yaml")
 
-	underLoad(t, flows, func() { check(t, enableFeatures(c.shell(current))) })
+	underLoad(t, flows, func() {
+		sh := c.shell(current)
+		sh.run("xinqiao authority fetch --config zhujian/node.yaml --out inbox.json")
+		sh.run("xinqiao authority sign inbox.json --accept features --keyring authority/keys.xq --out outbox.json")
+		sh.run("xinqiao authority submit outbox.json --config zhujian/node.yaml")
+	})
 	c.requireTooOld(release, current, "gongan")
 	for _, f := range flows {
 		f.requireEvidence(c.shell(release))
@@ -75,6 +80,13 @@ func (c *cluster) requireFeatureRefused(release, current tree, outdated []string
 		out := sh.run("xinqiao status --config zhujian/node.yaml")
 		if strings.Count(out, " "+release.version) != len(outdated) {
 			return fmt.Errorf("status:\n%s", out)
+		}
+		return nil
+	})
+	wait.For(c.t, "the overview shows them as unknown", func() error {
+		out, err := sh.try("xinqiao overview --config zhujian/node.yaml -o json")
+		if strings.Count(out+fmt.Sprint(err), `"reason": "old-release"`) < len(outdated) {
+			return fmt.Errorf("%v\n%s", err, out)
 		}
 		return nil
 	})

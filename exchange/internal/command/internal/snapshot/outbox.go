@@ -5,6 +5,8 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -103,6 +105,10 @@ func WriteOutbox(cmd *cobra.Command, path string, s governance.Snapshot, replies
 	file, err := box.Encode()
 	if err != nil {
 		return err
+	}
+	// A file such as order.xq holds a single change as it is signed, which xinqiao join and older programs read too.
+	if len(box.Orders) == 1 && len(box.Replies) == 0 && !strings.EqualFold(filepath.Ext(path), ".json") {
+		file = box.Orders[0]
 	}
 	return fileio.WriteOutput(cmd, path, 0o600, func(w io.Writer) error {
 		_, err := w.Write(file)
